@@ -5,23 +5,25 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells those who wait for messages. Nobody does before the broker is put together, which needs the store first. */
+/**
+ * Forwards arrival events to listeners. They are set later, because the store is created before the rest of the broker.
+ */
 final class Arrivals implements ArrivalListener {
     private static final Logger LOG = LoggerFactory.getLogger(Arrivals.class);
 
-    private volatile List<ArrivalListener> waiting = List.of();
+    private volatile List<ArrivalListener> targets = List.of();
 
     void deliverTo(ArrivalListener... listeners) {
-        waiting = List.of(listeners);
+        targets = List.of(listeners);
     }
 
     @Override
     public void arrived(String topic, int queueId, long nextOffset) {
-        for (ArrivalListener listener : waiting) {
+        for (ArrivalListener listener : targets) {
             try {
                 listener.arrived(topic, queueId, nextOffset);
             } catch (RuntimeException failure) {
-                // The message is stored: neither its sender nor those who wait for the next one may pay for this.
+                // The message is stored, so the failure must not affect its producer or the other listeners.
                 LOG.error(
                         "arrival listener failed, delivery may be delayed topic=[{}] queue=[{}]",
                         topic,

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects what the features contribute, and runs it: at startup in their order, at a stop in reverse. */
+/** Collects what the features contribute, and runs it: in their order at startup, in reverse order at shutdown. */
 final class Assembly implements Contributions {
     private static final Logger LOG = LoggerFactory.getLogger(Assembly.class);
 
@@ -84,7 +84,7 @@ final class Assembly implements Contributions {
         return feature;
     }
 
-    /** The feature of a type that was added. */
+    /** Returns the added feature of the given type. */
     <F extends Feature> F feature(Class<F> type) {
         return features.stream()
                 .filter(type::isInstance)
@@ -98,10 +98,10 @@ final class Assembly implements Contributions {
     }
 
     /** Restores the state and takes the configured role. Returns the server for the caller to start. */
-    RemotingServer.Builder recover(LogLimiter noise) throws IOException {
+    RemotingServer.Builder recover(LogLimiter logLimiter) throws IOException {
         pipeline.handlers().otherwise(Unsupported::reason);
         RequestTable table = pipeline.build();
-        dispatcher = new Dispatcher(table, noise);
+        dispatcher = new Dispatcher(table, logLimiter);
         for (Task recovery : recoveries) {
             recovery.run();
         }
@@ -111,15 +111,15 @@ final class Assembly implements Contributions {
                 .observer(observer);
     }
 
-    /** The port is open. */
+    /** Starts the features. Called once the port is open. */
     void start() {
         BrokerIdentity identity = config.get().identity();
-        BrokerMetrics shown = new BrokerMetrics(threads.metrics(), identity.cluster(), identity.name());
-        metrics.forEach(registration -> registration.accept(shown));
+        BrokerMetrics brokerMetrics = new BrokerMetrics(threads.metrics(), identity.cluster(), identity.name());
+        metrics.forEach(registration -> registration.accept(brokerMetrics));
         starts.forEach(Runnable::run);
     }
 
-    /** Runs one stage of a stop. A feature that fails does not keep the others from storing their state. */
+    /** Runs one stage of the shutdown. A feature that fails does not keep the others from storing their state. */
     void stop(StopStage stage, StopReport report) {
         for (Consumer<StopReport> task : stops.getOrDefault(stage, new ArrayDeque<>())) {
             try {
@@ -135,7 +135,7 @@ final class Assembly implements Contributions {
     void shutDown(StopReport report) {
         arrivals.deliverTo();
         stop(StopStage.QUIESCE, report);
-        threads.endWork();
+        threads.stopWorkers();
         stop(StopStage.FINISH, report);
         stop(StopStage.PERSIST, report);
         stop(StopStage.CLOSE, report);

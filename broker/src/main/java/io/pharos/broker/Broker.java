@@ -74,7 +74,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running broker. Several may run in one process, each with a folder of its own. Thread-safe. */
+/** A running broker. Several may run in one process, each with its own directory. Thread-safe. */
 public final class Broker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
@@ -82,8 +82,8 @@ public final class Broker implements AutoCloseable {
     private static final Duration PULSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * How far below the broker's port clients with the "VIP channel" look for it: old ones do by default, and so does the
-     * dashboard. Source: Apache RocketMQ's {@code MixAll.brokerVIPChannel}.
+     * Clients with the "VIP channel" enabled connect to a port this far below the broker's. Old clients and the
+     * dashboard do so by default. Source: Apache RocketMQ's {@code MixAll.brokerVIPChannel}.
      */
     private static final int VIP_DISTANCE = 2;
 
@@ -93,40 +93,40 @@ public final class Broker implements AutoCloseable {
     private final RemotingServer server;
     private final @Nullable HttpEndpoint exporter;
 
-    /** {@link #server}, for what may happen while it starts. */
+    /** Completes with {@link #server}, for tasks that may arise while the server starts. */
     private final CompletableFuture<RemotingServer> listening = new CompletableFuture<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    private Broker(LiveConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> further)
+    private Broker(LiveConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> extraFeatures)
             throws IOException {
         this.config = config;
         this.threads = threads;
         Clock clock = threads.clock();
-        AccessSetup planes = access(config.get(), threads.keeping(), clock);
+        AccessSetup planes = access(config.get(), threads.persistence(), clock);
         AccessControl users = new AccessControl(
-                config, planes.credentials(), task -> threads.keeping().schedule(Duration.ZERO, task), clock);
+                config, planes.credentials(), task -> threads.persistence().schedule(Duration.ZERO, task), clock);
         AccessSetup access = new AccessSetup(
                 planes.rules().withSigners(users::signer), planes.credentials(), planes.peerCredential());
         Arrivals arrivals = new Arrivals();
         StorageFeature storage = new StorageFeature(config, arrivals, threads.delaying(), threads.snapshots(), clock);
         features = new Assembly(config, storage, access.rules(), threads, arrivals);
-        LogLimiter noise = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
+        LogLimiter logLimiter = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
         try {
             addFeatures(
                     new FeatureContext(
                             config,
                             MemoryBudget.ofHeap(),
                             threads.timer(),
-                            threads.keeping(),
-                            noise,
+                            threads.persistence(),
+                            logLimiter,
                             clock,
                             users.guard()),
                     storage,
                     access,
                     users);
-            further.forEach(feature -> features.add(feature.apply(storage)));
-            server = features.recover(noise)
+            extraFeatures.forEach(feature -> features.add(feature.apply(storage)));
+            server = features.recover(logLimiter)
                     .name("broker")
                     .secondPort(config.get().whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
                     .start();
@@ -139,7 +139,7 @@ public final class Broker implements AutoCloseable {
         listening.complete(server);
         access.show(threads.metrics(), () -> 0);
         threads.metrics().gauge("pharos_connections", "Open connections.", server::connections);
-        threads.showBacklogs();
+        threads.registerBacklogMetrics();
         features.start();
         exporter = threads.startExporter(config.get());
         threads.vitals()
@@ -173,7 +173,7 @@ public final class Broker implements AutoCloseable {
         var nameServers = features.add(new RegistrationFeature(context, store, topics, access))
                 .nameServers();
         var clients = features.add(
-                new ClientsFeature(context, storage, topics, groups, threads.creating(), this::onceCaughtUp));
+                new ClientsFeature(context, storage, topics, groups, threads.creating(), this::afterPendingEvents));
         Clients registry = clients.registry();
         LongPolls polls = features.add(new QueuesFeature(context, store)).polls();
         var pull = features.add(new PullFeature(
@@ -247,31 +247,31 @@ public final class Broker implements AutoCloseable {
         features.add(new SettingsFeature(context, storage.state(), nameServers, replication));
     }
 
-    /** The rules of the planes. Each request's plane is in its descriptor. */
+    /** Builds the access rules of the planes. Each request's plane is in its descriptor. */
     static AccessSetup access(BrokerConfig config, Scheduler background, Clock clock) throws IOException {
         return AccessSetup.of(config, new Planes(Map.of(Plane.CLIENT, Set.of())), clock, background);
     }
 
-    private void onceCaughtUp(Runnable task) {
-        CompletableFuture<Void> unused = listening.thenAccept(there -> there.afterTurn(task));
+    private void afterPendingEvents(Runnable task) {
+        CompletableFuture<Void> unused = listening.thenAccept(started -> started.afterTurn(task));
     }
 
     /**
-     * Starts a broker; when this returns it answers.
+     * Starts a broker, which serves requests when this method returns.
      *
-     * @throws IOException when the port, a file or the folder cannot be used; the message is one line that says which and
-     *     why
+     * @throws IOException if the port, a file or the directory cannot be used; the one-line message says which and why
      */
     public static Broker start(BrokerConfig config, Clock clock) throws IOException {
         config.remarks().forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
         return start(config, BrokerThreads.start(config, clock), List.of());
     }
 
-    /** The same on given threads, which end with the broker, and with further features at the end of the list. */
-    static Broker start(BrokerConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> further)
+    /** Starts a broker on the given threads, which stop with it, and appends extra features to the list. */
+    static Broker start(
+            BrokerConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> extraFeatures)
             throws IOException {
         try {
-            return new Broker(new LiveConfig(config, threads.clock()), threads, further);
+            return new Broker(new LiveConfig(config, threads.clock()), threads, extraFeatures);
 
         } catch (IOException | RuntimeException failure) {
             threads.end();
@@ -279,17 +279,17 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** The port that is listened on. */
+    /** The listening port. */
     public int port() {
         return server.port();
     }
 
-    /** The address that clients reach it by, {@code host:port}. */
+    /** The address that clients connect to, as {@code host:port}. */
     public String address() {
         return config.get().address();
     }
 
-    /** Where metrics and health are shown, {@code http://host:port}; empty when that is switched off. */
+    /** The URL of the metrics and health endpoint, {@code http://host:port}; empty if it is disabled. */
     public Optional<String> metricsUrl() {
         return Optional.ofNullable(threads.http()).map(HttpEndpoint::url);
     }
@@ -303,28 +303,31 @@ public final class Broker implements AutoCloseable {
         return features;
     }
 
-    /** Name of its group of brokers. */
+    /** The broker name, which all replicas of a broker group share. */
     public String name() {
         return config.get().get(BrokerKeys.BROKER_NAME);
     }
 
     /**
-     * What a stop left behind that an operator should know of. Immutable.
+     * The unfinished work of a shutdown that an operator should know about. Immutable.
      *
-     * @param untold name servers that could not be told, with the reason: they notice by the end of the connection
-     * @param delayed messages that wait for their time, which they will not come at while the broker is stopped
-     * @param unstored what the disk did not take, and pending timed messages; a sentence each
+     * @param untold the name servers from which unregistering failed, with the reason; they detect the closed
+     *     connection
+     * @param delayed the number of pending delayed messages, which are not delivered while the broker is stopped
+     * @param unstored one sentence each for state that could not be written to disk and for pending timed messages
      */
     public record LeftBehind(Map<String, String> untold, long delayed, List<String> unstored) {
-        /** Of a process whose broker left something behind; not 3, with which a JVM ends that is out of memory. */
+        /**
+         * The exit code after a shutdown with unfinished work. It is not 3, which a JVM uses when it is out of memory.
+         */
         public static final int EXIT_CODE = 4;
 
-        /** Whether all went well. */
+        /** Whether the shutdown left no unfinished work. */
         public boolean isNothing() {
             return untold.isEmpty() && delayed == 0 && unstored.isEmpty();
         }
 
-        /** What it is. */
+        /** Describes the unfinished work in one line. */
         public String sentence() {
             List<String> parts = new ArrayList<>(unstored);
             if (delayed > 0) {
@@ -342,10 +345,10 @@ public final class Broker implements AutoCloseable {
         LeftBehind unused = stop();
     }
 
-    /** Answers for a while that peers should go elsewhere. */
-    private void sendAway(Duration grace) {
+    /** Tells peers to use another broker for the length of the grace period. */
+    private void drainConnections(Duration grace) {
         CompletableFuture<Void> ended = server.stop(grace);
-        // Older peers do not know that answer and are served as before, so pulls of theirs may be held.
+        // Older peers do not know that response and are served as before, so they may have pending long polls.
         Scheduler.Cancellation unused = threads.timer()
                 .schedule(grace, features.feature(PullFeature.class).pulling()::releaseAll);
 
@@ -353,8 +356,8 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Takes leave of the name servers, ends the connections once what came over them is answered, brings everything to the disk
-     * and lets go of port and folder. Called again it does nothing.
+     * Unregisters from the name servers, closes the connections once their requests have been served, flushes all data,
+     * and releases the port and the directory. Further calls do nothing.
      */
     public LeftBehind stop() {
         if (!closing.compareAndSet(false, true)) {
@@ -364,7 +367,7 @@ public final class Broker implements AutoCloseable {
         StopReport report = new StopReport();
         features.stop(StopStage.LEAVE, report);
         if (config.get().get(ServerKeys.GRACEFUL)) {
-            sendAway(Duration.ofSeconds(config.get().get(ServerKeys.SHUTDOWN_SECONDS)));
+            drainConnections(Duration.ofSeconds(config.get().get(ServerKeys.SHUTDOWN_SECONDS)));
         }
         features.stop(StopStage.FLUSH, report);
         features.stop(StopStage.RELEASE, report);

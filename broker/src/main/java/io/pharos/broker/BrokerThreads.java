@@ -20,25 +20,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What runs before the rest of a broker is there, and ends after it.
+ * The threads and services that start before the rest of a broker and stop after it.
  *
- * @param timer for what is short: deadlines of calls, held pulls, the registry of clients
+ * @param timer runs short tasks: call timeouts, long polls and the client registry
  * @param delaying runs scheduled work
- * @param keeping writes small files: offsets, credentials
+ * @param persistence writes small files: offsets, credentials
  * @param snapshots writes the snapshots of the state log
  * @param popping serves pops that were woken
- * @param admin for what administrators ask: it may be long
- * @param creating makes the topics and groups that a first message or heartbeat waits for
- * @param lookups waits for the disk when clients ask for something single: offsets by time, messages that come back
- * @param reading waits for the disk when consumers ask for old messages
+ * @param admin serves admin requests, which may take long
+ * @param creating creates the topics and groups that a first message or heartbeat waits for
+ * @param lookups runs single disk lookups for clients: offsets by time, messages that consumers send back
+ * @param reading reads old messages from disk for consumers
  * @param filtering compiles and evaluates SQL92 filters
- * @param http null when it is switched off
+ * @param http null if the endpoint is disabled
  */
 record BrokerThreads(
         Clock clock,
         EventLoop timer,
         EventLoop delaying,
-        EventLoop keeping,
+        EventLoop persistence,
         EventLoop snapshots,
         EventLoop popping,
         WorkerPool admin,
@@ -67,7 +67,7 @@ record BrokerThreads(
                         config.identity().name()));
         Vitals vitals = new Vitals();
         try {
-            // The first to listen and the last to close: there is an answer while the rest starts and stops.
+            // This endpoint opens first and closes last, so that it responds during startup and shutdown.
             HttpEndpoint http = HttpSetup.start(config, metrics.registry(), vitals, timer, clock);
             return new BrokerThreads(
                     clock,
@@ -114,7 +114,7 @@ record BrokerThreads(
         }
     }
 
-    void showBacklogs() {
+    void registerBacklogMetrics() {
         metrics.waiting(Map.of(
                 "admin",
                 admin::backlog,
@@ -126,13 +126,13 @@ record BrokerThreads(
                 reading::backlog));
     }
 
-    /** Its threads are there while there is work. */
+    /** Creates a pool whose threads exist only while it has work. */
     private static WorkerPool pool(String name) {
         return new WorkerPool(name, POOL_THREADS, POOL_QUEUE);
     }
 
-    /** Ends what changes something, after it has finished what it was given. */
-    void endWork() {
+    /** Stops the threads that change state, after they have finished their queued tasks. */
+    void stopWorkers() {
         lookups.close();
         admin.close();
         reading.close();
@@ -140,13 +140,13 @@ record BrokerThreads(
         creating.close();
         delaying.close();
         popping.close();
-        keeping.close();
+        persistence.close();
         snapshots.close();
     }
 
-    /** Ends the rest. */
+    /** Stops all threads and the HTTP endpoint. */
     void end() {
-        endWork();
+        stopWorkers();
         if (http != null) {
             http.close();
         }

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Whether a running broker is of use to clients: it takes messages, and they find it. A broker that an operator has taken out
- * of service is ready all the same: that is no failure.
+ * Checks whether a running broker is ready: it accepts messages, and clients can find it. A broker that an operator has
+ * taken out of service still counts as ready, because that is not a failure.
  */
 final class Readiness implements Check {
     private final MessageStore store;

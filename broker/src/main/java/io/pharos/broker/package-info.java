@@ -1,4 +1,4 @@
-/** The broker: its assembly. What it does is in the packages below, by subject. */
+/** Assembles the broker. Its features are in the subpackages, by subject. */
 @NullMarked
 package io.pharos.broker;
 

@@ -107,7 +107,7 @@ class AccessSeamsTest {
     }
 
     private static Command call(Connection connection, Request request) {
-        return connection.call(request, BrokerRig.PATIENCE).join();
+        return connection.call(request, BrokerRig.TIMEOUT).join();
     }
 
     static Stream<Request> revocations() {

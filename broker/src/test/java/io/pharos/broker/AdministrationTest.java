@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Topics and groups of a running broker come and go, and it tells how it fares. */
+/** Tests topic and group changes and the runtime information of a running broker. */
 class AdministrationTest {
     /** What only the broker sends. */
     private static final Set<Integer> SENT = Set.of(CheckTransactionState.SPEC.code(), 40, 221, 326, 200_073);
@@ -75,7 +75,7 @@ class AdministrationTest {
     }
 
     @Test
-    void whatWasDeletedIsNotInheritedAlsoAfterARestart() throws Exception {
+    void deletedStateIsNotInheritedEvenAfterARestart() throws Exception {
         Broker broker = rig.broker(folder);
         TopicConfig topic = new TopicConfig("T", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of());
         assertThat(rig.ask(broker, new CreateTopic(topic, "", null)).code()).isZero();
@@ -103,7 +103,7 @@ class AdministrationTest {
     }
 
     @Test
-    void whoWaitedAtADeletedTopicGetsAllOfTheNewOne() throws Exception {
+    void longPollOnADeletedTopicGetsAllMessagesOfTheNewOne() throws Exception {
         Broker broker = rig.broker(folder);
         for (int i = 0; i < 5; i++) {
             rig.send(broker, "T", "old", "");
@@ -121,10 +121,10 @@ class AdministrationTest {
             rig.send(broker, "T", "new" + i, "");
         }
 
-        Command moved = held.get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Command moved = held.get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
         long next = PullMessage.Answer.from(moved.ext()).nextOffset();
-        // Stock consumers of 4.9 commit for 10 s what was before.
+        // Apache RocketMQ 4.9 consumers commit their old offset for 10 s.
         rig.ask(broker, new UpdateConsumerOffset("consumers", "T", 0, 5));
         assertThat(rig.ask(broker, new UpdateConsumerOffset("consumers", "T", 0, next))
                         .code())
@@ -139,7 +139,7 @@ class AdministrationTest {
     }
 
     @Test
-    void whatWentThroughTheBrokerIsTold() throws Exception {
+    void runtimeInfoReportsTheTraffic() throws Exception {
         Broker broker = rig.broker(folder);
         rig.send(broker, "T", "12345", "");
         rig.ask(broker, BrokerRig.pull("T", 0, 0));

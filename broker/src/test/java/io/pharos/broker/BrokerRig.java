@@ -31,7 +31,7 @@ import java.util.function.Function;
 
 /** Brokers of a test on loopback, and a client that speaks the protocol itself. */
 final class BrokerRig implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Further features of the brokers that are started. */
     final List<Function<StorageFeature, Feature>> features = new ArrayList<>();
@@ -44,7 +44,7 @@ final class BrokerRig implements AutoCloseable {
         client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
     }
 
-    /** A broker with a folder; settings are keys and values in turn. */
+    /** Starts a broker in a directory; settings are keys and values in turn. */
     Broker broker(Path folder, String... settings) throws Exception {
         BrokerConfig config = config(folder, settings);
         return broker(config, BrokerThreads.start(config, Clock.system()));
@@ -91,7 +91,7 @@ final class BrokerRig implements AutoCloseable {
     }
 
     Command ask(Broker broker, Request request) throws Exception {
-        return asking(broker, request).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return asking(broker, request).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     CompletableFuture<Command> asking(Broker broker, Request request) {
@@ -100,7 +100,7 @@ final class BrokerRig implements AutoCloseable {
 
     /** The same of any server. */
     CompletableFuture<Command> asking(String address, Request request) {
-        return client.call(address, request, PATIENCE);
+        return client.call(address, request, TIMEOUT);
     }
 
     /** Sends a message to the first queue of a topic, which is created for it. */

@@ -75,7 +75,7 @@ class BrokerTest {
         rig.close();
     }
 
-    /** A consumer says for the first time that it is in a group. */
+    /** Sends a consumer's first heartbeat for a group. */
     private void join(Broker broker, String group) throws Exception {
         SortedMap<String, Membership> groups = new TreeMap<>(Map.of(group, GroupFixture.member(group)));
         HeartBeatBody first = new HeartBeatBody("c", new TreeSet<>(), groups, 0, false);
@@ -83,7 +83,7 @@ class BrokerTest {
     }
 
     @Test
-    void whatWasSentIsPulledAlsoAfterARestart() throws Exception {
+    void sentMessagesArePulledEvenAfterARestart() throws Exception {
         Broker broker = rig.broker(folder);
         assertThat(rig.send(broker, "T", "one", "").code()).isZero();
         assertThat(rig.send(broker, "T", "two", "").code()).isZero();
@@ -96,7 +96,7 @@ class BrokerTest {
     }
 
     @Test
-    void aPullThatIsHeldIsAnsweredByTheNextMessage() throws Exception {
+    void longPollIsCompletedByTheNextMessage() throws Exception {
         Broker broker = rig.broker(folder);
         rig.send(broker, "T", "one", "");
         CompletableFuture<Command> held = rig.asking(broker, BrokerRig.pull("T", 1, 60_000));
@@ -104,12 +104,12 @@ class BrokerTest {
         assertThat(rig.ask(broker, BrokerRig.pull("T", 1, 0)).code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
         assertThat(held).isNotDone();
         rig.send(broker, "T", "two", "");
-        assertThat(BrokerRig.bodies(held.get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS)))
+        assertThat(BrokerRig.bodies(held.get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS)))
                 .containsExactly("two");
     }
 
     @Test
-    void aStopAnswersThePullsThatAreHeld() throws Exception {
+    void shutdownCompletesLongPolls() throws Exception {
         Broker broker = rig.broker(folder);
         rig.send(broker, "T", "one", "");
         CompletableFuture<Command> held = rig.asking(broker, BrokerRig.pull("T", 1, 60_000));
@@ -120,7 +120,7 @@ class BrokerTest {
     }
 
     @Test
-    void aResetReachesAPullThatIsHeld() throws Exception {
+    void resetReachesALongPoll() throws Exception {
         Broker broker = rig.broker(folder);
         rig.send(broker, "T", "one", "");
         join(broker, "consumers");
@@ -130,12 +130,12 @@ class BrokerTest {
         assertThat(rig.ask(broker, new InvokeBrokerToResetOffset("consumers", "T", 0, 0L, -1, true))
                         .code())
                 .isZero();
-        assertThat(held.get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS).code())
+        assertThat(held.get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS).code())
                 .isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
     }
 
     @Test
-    void whoPullsByASubscriptionThatHisShortHeartbeatsLeaveOutIsAskedForIt() throws Exception {
+    void pullByAnOmittedSubscriptionRequestsAFullHeartbeat() throws Exception {
         Broker broker = rig.broker(folder);
         rig.send(broker, "T", "one", "");
         assertThat(isAskedForAll(broker, 1, false)).isFalse();
@@ -146,7 +146,7 @@ class BrokerTest {
         assertThat(isAskedForAll(broker, 1, true)).isTrue();
         assertThat(early).isNotDone();
         assertThat(isAskedForAll(broker, 2, false)).isFalse();
-        assertThat(BrokerRig.bodies(early.get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS)))
+        assertThat(BrokerRig.bodies(early.get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS)))
                 .containsExactly("one");
         assertThat(isAskedForAll(broker, 2, true)).isFalse();
     }
@@ -162,7 +162,7 @@ class BrokerTest {
     }
 
     @Test
-    void whoIsRefusedForHisIdPullsNothing() throws Exception {
+    void clientRejectedForItsIdCannotPull() throws Exception {
         Broker broker = rig.broker(folder, "refuseDuplicateClientIds", "true");
         rig.send(broker, "T", "one", "");
         join(broker, "consumers");
@@ -217,12 +217,11 @@ class BrokerTest {
         });
         await().until(() -> served.get() > 0);
         assertThat(broker.stop().isNothing()).isTrue();
-        assertThat(refused.get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .isZero();
+        assertThat(refused.get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isZero();
     }
 
     @Test
-    void aStopSaysThatDelayedMessagesWait() throws Exception {
+    void shutdownReportsPendingDelayedMessages() throws Exception {
         Broker broker = rig.broker(folder);
         assertThat(rig.send(broker, "T", "later", "DELAY\u000118\u0002").code()).isZero();
         try (LogLines log = new LogLines(Broker.class.getName())) {
@@ -237,7 +236,7 @@ class BrokerTest {
     }
 
     @Test
-    void aStopSaysWhatTheDiskDidNotTake() throws Exception {
+    void shutdownReportsFailedWrites() throws Exception {
         Broker broker = rig.broker(folder);
         rig.send(broker, "T", "one", "");
         join(broker, "g");
@@ -250,7 +249,7 @@ class BrokerTest {
     }
 
     @Test
-    void aSecondBrokerOnTheFolderIsRefusedAndHarmsNobody() throws Exception {
+    void secondBrokerOnTheDirectoryIsRejectedWithoutHarm() throws Exception {
         Broker broker = rig.broker(folder);
         assertThatThrownBy(() -> rig.broker(folder))
                 .isInstanceOf(IOException.class)
@@ -261,7 +260,7 @@ class BrokerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a/commitlog", "log"})
-    void aSecondBrokerOnTheCommitLogIsRefusedAndHarmsNobody(String name) throws Exception {
+    void secondBrokerOnTheCommitLogIsRejectedWithoutHarm(String name) throws Exception {
         Path log = folder.resolve(name);
         Broker broker = rig.broker(folder.resolve("a"), "storePathCommitLog", log.toString());
         assertThat(rig.send(broker, "T", "one", "").code()).isZero();
@@ -280,7 +279,7 @@ class BrokerTest {
     }
 
     @Test
-    void aCommitLogWithNoRoomForALockBesideItIsUsedAllTheSame() throws Exception {
+    void commitLogIsUsedEvenIfItsLockCannotBeCreated() throws Exception {
         Files.createDirectory(folder.resolve("log.lock"));
         Broker broker = rig.broker(
                 folder.resolve("a"), "storePathCommitLog", folder.resolve("log").toString());
@@ -288,7 +287,7 @@ class BrokerTest {
     }
 
     @Test
-    void aPortThatIsInUseEndsTheStartAndFreesTheFolder() throws Exception {
+    void portInUseFailsStartupAndReleasesTheDirectory() throws Exception {
         try (ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress())) {
             String port = Integer.toString(other.getLocalPort());
             assertThatThrownBy(() -> rig.broker(folder, "listenPort", port))
@@ -301,20 +300,20 @@ class BrokerTest {
     @Test
     void whatAnOperatorAllowsIsInTheRoutesAtOnce() throws Exception {
         try (NameServer names = nameServer("0")) {
-            // The periodic registration would tell it too, but comes after the test has lost its patience.
+            // The periodic registration would report it too, but only after the test has timed out.
             Broker broker = rig.broker(
                     folder.resolve("broker"), "namesrvAddr", names.address(), "registerNameServerPeriod", "60000");
             rig.send(broker, "T", "one", "");
-            await().atMost(BrokerRig.PATIENCE).until(() -> permission(names) == 6);
+            await().atMost(BrokerRig.TIMEOUT).until(() -> permission(names) == 6);
             ByteBuffer update = ByteBuffer.wrap("brokerPermission=4".getBytes(StandardCharsets.UTF_8));
             assertThat(rig.ask(broker, new UpdateBrokerConfig(update)).code()).isZero();
-            await().atMost(BrokerRig.PATIENCE).until(() -> permission(names) == 4);
+            await().atMost(BrokerRig.TIMEOUT).until(() -> permission(names) == 4);
         }
     }
 
     private int permission(NameServer names) throws Exception {
         Command route = rig.asking(names.address(), new GetRouteInfo("T", true, false, null, null))
-                .get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return route.code() == 0
                 ? RouteCodec.decode(route.body()).queues().get(0).permission()
                 : -1;
@@ -324,12 +323,12 @@ class BrokerTest {
     void aTopicIsOrderedOnceTheNameServersSaySo() throws Exception {
         try (NameServer names = nameServer("0")) {
             assertThat(rig.asking(names.address(), new PutKvConfig("ORDER_TOPIC_CONFIG", "T", "b:4"))
-                            .get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                            .get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .code())
                     .isZero();
             Broker broker = rig.broker(folder.resolve("broker"), "namesrvAddr", names.address());
             rig.send(broker, "T", "one", "");
-            await().atMost(BrokerRig.PATIENCE)
+            await().atMost(BrokerRig.TIMEOUT)
                     .untilAsserted(() -> assertThat(StandardCharsets.UTF_8
                                     .decode(rig.ask(broker, new GetTopicConfig("T", null))
                                             .body())
@@ -339,7 +338,7 @@ class BrokerTest {
     }
 
     @Test
-    void aStopSaysWhichNameServersWereNotTold() throws Exception {
+    void shutdownReportsFailedUnregistrations() throws Exception {
         try (NameServer told = nameServer("0")) {
             NameServer gone = nameServer("0");
             Broker broker = rig.broker(
@@ -379,7 +378,7 @@ class BrokerTest {
 
         try (NameServer server = nameServer(port)) {
             assertThat(server.port()).isPositive();
-            await().atMost(BrokerRig.PATIENCE)
+            await().atMost(BrokerRig.TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(get(broker, "/readyz").body()).isEqualTo("ready\n"));
             assertThat(get(broker, "/metrics").body()).contains("pharos_name_servers{registered=\"true\"} 1.0");
@@ -391,7 +390,7 @@ class BrokerTest {
         String port = Integer.toString(TestPorts.reserve());
         Broker broker = rig.broker(
                 folder, "metricsPort", "0", "namesrvAddr", "localhost:" + port, "fetchNameSrvAddrByDnsLookup", "true");
-        await().atMost(BrokerRig.PATIENCE)
+        await().atMost(BrokerRig.TIMEOUT)
                 .untilAsserted(() -> assertThat(get(broker, "/readyz").body()).contains(" 127.0.0.1:" + port + " "));
     }
 
@@ -424,7 +423,7 @@ class BrokerTest {
 
             List<String> metrics =
                     List.of("pharos_duplicate_client_ids 1.0", "pharos_mixed_groups 1.0", "pharos_stuck_queues 0.0");
-            await().atMost(BrokerRig.PATIENCE)
+            await().atMost(BrokerRig.TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(get(broker, "/metrics").body().lines()).containsAll(metrics));
             ConsumerConnections seen = ConsumerConnections.decode(
@@ -468,7 +467,7 @@ class BrokerTest {
     }
 
     @Test
-    void whoSubscribesOtherwiseIsRefusedWhereTheConfigurationSaysSo() throws Exception {
+    void differingSubscriptionIsRejectedIfConfigured() throws Exception {
         Broker broker = rig.broker(folder, "refuseDifferentSubscriptions", "true");
         assertThat(rig.ask(broker, HeartBeat.of(subscribing("first", "red"))).code())
                 .isZero();
@@ -492,7 +491,7 @@ class BrokerTest {
     }
 
     @Test
-    void metricsHaveTheNamesAndLabelsOfTheOriginal() throws Exception {
+    void metricsHaveTheNamesAndLabelsOfApacheRocketMq() throws Exception {
         Broker broker = rig.broker(folder, "metricsPort", "0");
         rig.send(broker, "T", "one", "");
         rig.send(broker, "T", "three", "");

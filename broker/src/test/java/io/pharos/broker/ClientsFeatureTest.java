@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients as a broker's configuration has them followed, over the clock. */
+/** Tests client tracking over time, as a broker's configuration sets it up. */
 class ClientsFeatureTest {
     private static final Command HEARTBEAT = Command.request(34, 1, ExtFields.EMPTY, Command.NO_BODY);
 
@@ -83,7 +83,7 @@ class ClientsFeatureTest {
     }
 
     private static void beat(ClientsFeature setup, FakeConnection connection) {
-        connection.hear();
+        connection.markRead();
         setup.registry()
                 .heartbeat(
                         new HeartBeatBody(
@@ -171,7 +171,7 @@ class ClientsFeatureTest {
 
     @ParameterizedTest
     @CsvSource({"1000, 3000", "5000, 120000"})
-    void aSilentConsumerIsAskedAndGoneWhenTheConfigurationSays(long askedMillis, long lostMillis) throws Exception {
+    void unresponsiveConsumerIsProbedAndEvictedAsConfigured(long askedMillis, long lostMillis) throws Exception {
         ClientsFeature setup = setup(
                 "probeAfterMillis",
                 Long.toString(askedMillis),
@@ -180,11 +180,11 @@ class ClientsFeatureTest {
                 "channelExpiredTimeout",
                 "600000");
         FakeConnection silent = join(setup);
-        // It is looked at ten times in that time, so what is to happen may come so much later.
+        // Ten scans run in that time, so an event may come this much later.
         long lookMillis = askedMillis / 10;
         pass(3 * lookMillis);
-        silent.hear();
-        silent.answer(HEARTBEAT);
+        silent.markRead();
+        silent.respond(HEARTBEAT);
         pass(askedMillis - 1);
         assertThat(setup.calls().questions()).as("asked when it came").isOne();
         pass(lookMillis + 1);

@@ -110,7 +110,7 @@ final class DeferredRig implements AutoCloseable {
     void connectProducer() throws Exception {
         HeartBeat beat =
                 HeartBeat.of(new HeartBeatBody("client", new TreeSet<>(Set.of(GROUP)), new TreeMap<>(), 0, false));
-        assertThat(producer.call("127.0.0.1:" + broker.port(), beat, BrokerRig.PATIENCE)
+        assertThat(producer.call("127.0.0.1:" + broker.port(), beat, BrokerRig.TIMEOUT)
                         .get()
                         .code())
                 .isZero();

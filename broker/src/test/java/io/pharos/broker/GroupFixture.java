@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The tables of a broker in a folder, and clients without sockets. */
+/** The tables of a broker in a directory, and clients without sockets. */
 public final class GroupFixture implements AutoCloseable {
     private static final Command HEARTBEAT = Command.request(34, 1, ExtFields.EMPTY, Command.NO_BODY);
 
@@ -58,7 +58,7 @@ public final class GroupFixture implements AutoCloseable {
                 clock,
                 new ManualScheduler(clock),
                 Runnable::run,
-                new Deaf(),
+                new NoOpEvents(),
                 locks,
                 groups::isNotified);
     }
@@ -84,8 +84,8 @@ public final class GroupFixture implements AutoCloseable {
         log.close();
     }
 
-    /** Hears of everything and does nothing. */
-    private static final class Deaf implements ClientEvents {
+    /** Ignores all events. */
+    private static final class NoOpEvents implements ClientEvents {
         @Override
         public void tell(Member member, String group) {}
 

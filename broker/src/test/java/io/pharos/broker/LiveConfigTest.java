@@ -91,7 +91,7 @@ class LiveConfigTest {
     }
 
     private void awaitRoute(NameServer names, String address) {
-        await().atMost(BrokerRig.PATIENCE).untilAsserted(() -> {
+        await().atMost(BrokerRig.TIMEOUT).untilAsserted(() -> {
             Command route = rig.asking(names.address(), new GetRouteInfo("b", true, false, null, null))
                     .get();
             assertThat(route.code()).isZero();

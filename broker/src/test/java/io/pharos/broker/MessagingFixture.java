@@ -62,8 +62,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sending and pulling behind a dispatcher, over a real store and a real table of topics; groups are what a test says. Time
- * stands still until the test moves it.
+ * Sends and pulls through a dispatcher, with a real store and topic table. The test defines the groups and moves the
+ * time.
  */
 public final class MessagingFixture
         implements AutoCloseable, PullGroups, RetryGroups, Progress, SendObserver, PullObserver {
@@ -74,7 +74,7 @@ public final class MessagingFixture
     public static final int MOST_BYTES = 10_000;
 
     /** Topics that messages may create. */
-    public static final int MOST_TOPICS = 5;
+    public static final int MAX_TOPICS = 5;
 
     public final ManualClock clock = new ManualClock();
     public final ManualScheduler scheduler = new ManualScheduler(clock);
@@ -108,16 +108,16 @@ public final class MessagingFixture
 
     public final Map<String, Long> resets = new ConcurrentHashMap<>();
 
-    /** Offsets that were asked for by who reads where he likes. */
+    /** The offsets requested by consumers that can seek. */
     public final List<Long> sought = new ArrayList<>();
 
-    /** What the observer heard. */
+    /** The events that the observer received. */
     public final List<String> heard = new ArrayList<>();
 
     /** Messages that were handed over because they wait for the disk before they are stored. */
     public final AtomicInteger creations = new AtomicInteger();
 
-    /** How often queues were looked into for messages to give out. */
+    /** The number of queue reads for pulls. */
     public final AtomicInteger looks = new AtomicInteger();
 
     private @Nullable RuntimeException failure;
@@ -153,7 +153,7 @@ public final class MessagingFixture
                 });
         SendSettings sends = new SendSettings("cluster", "region", true, HOST, new WaitingRoom(DelayLevels.DEFAULT));
         Writability writability = new Writability("b", () -> permission);
-        HostShares newTopics = new HostShares("topics", MOST_TOPICS, "mqadmin");
+        HostShares newTopics = new HostShares("topics", MAX_TOPICS, "mqadmin");
         Retrying retrying = new Retrying(store, topics, this, writability, sends, this, newTopics);
         Sending sending = new Sending(
                 store,
@@ -183,7 +183,7 @@ public final class MessagingFixture
         dispatcher = new Dispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
-    /** Asks over the usual connection and expects the answer at once. */
+    /** Sends a request over the default connection and expects an immediate response. */
     public Reply ask(Request request) {
         CompletableFuture<Reply> answer = ask(request, client);
         if (!answer.isDone()) {
@@ -209,7 +209,7 @@ public final class MessagingFixture
                 form, "producers", topic, "TBW102", 4, queue, 0, 5, 7, properties, 0, false, null, batch, body);
     }
 
-    /** Makes a zero of the key {@code k} that the first message of a log has, as the original takes it and its producers may. */
+    /** Replaces the key {@code k} of a log's first message with NUL, which Apache RocketMQ accepts from producers. */
     public static void zeroKey(Path store) throws IOException {
         Path log = store.resolve("commitlog").resolve("00000000000000000000");
         int at = Files.readString(log, StandardCharsets.ISO_8859_1).indexOf("KEYS\u0001k\u0002");
@@ -282,7 +282,7 @@ public final class MessagingFixture
 
     @Override
     public void asked(String group, String topic, int queueId, long connectionId) {
-        // Who is expected back is the business of clients.
+        // Restored members are tested with the client registry.
     }
 
     @Override
@@ -290,7 +290,7 @@ public final class MessagingFixture
         heard.add("refused " + group + " " + topic + " " + queueId + " " + remark);
     }
 
-    /** The next look at an offset fails. */
+    /** Fails the next offset lookup. */
     public void failNext(RuntimeException why) {
         failure = why;
     }
@@ -308,7 +308,7 @@ public final class MessagingFixture
 
     @Override
     public void resume(String group, String topic, int queueId, long offset) {
-        // What was lost before a start is the business of offsets.
+        // Lost messages are tested with the offset table.
     }
 
     @Override
@@ -339,7 +339,7 @@ public final class MessagingFixture
 
     @Override
     public void pulled(String group, String topic, int queueId, long from, long next, long connectionId) {
-        // What pulls tell of progress is the business of offsets.
+        // Pull positions are tested with the offset table.
     }
 
     @Override
@@ -349,7 +349,7 @@ public final class MessagingFixture
 
     @Override
     public void given(String group, String topic, int queueId, int messages, int bytes) {
-        // What goes out is seen in the answers.
+        // Tests check delivered messages in the responses.
     }
 
     @Override

@@ -70,7 +70,7 @@ class OperatorTest {
     }
 
     @Test
-    void aBrokerThatIsTakenOutOfServiceRefusesMessagesAlsoAfterARestartAndStillGivesThemOut() throws Exception {
+    void readOnlyBrokerRejectsSendsAcrossRestartsAndStillDelivers() throws Exception {
         Broker broker = rig.broker(folder, "permissionGraceSeconds", "0");
         rig.send(broker, "T", "one", "");
         assertThat(rig.ask(broker, update("brokerPermission=4")).code()).isZero();
@@ -85,12 +85,12 @@ class OperatorTest {
     }
 
     @Test
-    void aStartSaysThatMessagesAreRefusedAndHowToTakeThem() throws Exception {
+    void startupLogsThatSendsAreRejectedAndTheRemedy() throws Exception {
         try (LogLines log = new LogLines(SettingsFeature.class.getName())) {
             rig.broker(folder.resolve("in"), "brokerPermission", "6");
             assertThat(log.of("messages are refused")).isEmpty();
 
-            // The original has written this into its file when it was taken out of service.
+            // Apache RocketMQ writes this into its file when it is taken out of service.
             Broker out = rig.broker(folder.resolve("out"), "brokerPermission", "4");
             assertThat(log.of("messages are refused"))
                     .containsExactly("messages are refused because of brokerPermission permission=[4]"
@@ -132,7 +132,7 @@ class OperatorTest {
     }
 
     @Test
-    void producersHaveTimeToHearThatMessagesAreNoLongerTaken() throws Exception {
+    void producersGetAGracePeriodBeforeSendsAreRejected() throws Exception {
         Broker broker = rig.broker(folder);
 
         assertThat(rig.ask(broker, update("brokerPermission=4")).code()).isZero();
@@ -177,7 +177,7 @@ class OperatorTest {
                 .isZero();
 
         Awaitility.await()
-                .atMost(BrokerRig.PATIENCE)
+                .atMost(BrokerRig.TIMEOUT)
                 .until(() -> rig.ask(broker, BrokerRig.pull("T", 0, 0)).code() == ResponseCode.PULL_OFFSET_MOVED);
         assertThat(BrokerRig.bodies(rig.ask(broker, BrokerRig.pull("T", 1, 0)))).hasSize(1);
     }
@@ -189,15 +189,15 @@ class OperatorTest {
         CompletableFuture<Broker.LeftBehind> stop = CompletableFuture.supplyAsync(broker::stop);
 
         Awaitility.await()
-                .atMost(BrokerRig.PATIENCE)
+                .atMost(BrokerRig.TIMEOUT)
                 .until(() -> rig.ask(broker, BrokerRig.pull("T", 0, 0)).code() == ResponseCode.GO_AWAY);
         assertThat(rig.send(broker, "T", "two", "").code()).isEqualTo(ResponseCode.GO_AWAY);
-        assertThat(stop.get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS).isNothing())
+        assertThat(stop.get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS).isNothing())
                 .isTrue();
     }
 
     @Test
-    void aBrokerSignsWhatItTellsNameServers() throws Exception {
+    void brokerSignsItsRequestsToNameServers() throws Exception {
         Path credentials = Files.writeString(
                 folder.resolve("credentials.json"),
                 "{\"credentials\": [{\"accessKey\": \"b\", \"secretKey\": \"hush\", \"planes\": [\"broker\"]}]}");
@@ -222,9 +222,9 @@ class OperatorTest {
             rig.send(broker, "T", "one", "");
 
             Awaitility.await()
-                    .atMost(BrokerRig.PATIENCE)
+                    .atMost(BrokerRig.TIMEOUT)
                     .until(() -> rig.asking(server.address(), new GetRouteInfo("T", true, false, null))
-                                    .get(BrokerRig.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                                    .get(BrokerRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                     .code()
                             == ResponseCode.SUCCESS);
         }
@@ -300,7 +300,7 @@ class OperatorTest {
                     .write(FrameCodec.encode(
                             Command.oneWay(send.spec().code(), 1, send.toExt(), send.body()), SerializeType.JSON));
             Awaitility.await()
-                    .atMost(BrokerRig.PATIENCE)
+                    .atMost(BrokerRig.TIMEOUT)
                     .untilAsserted(() -> assertThat(log.of("one-way message refused and lost topic=[T]"))
                             .hasSize(1));
         }
@@ -318,7 +318,7 @@ class OperatorTest {
     /** An announced address stands for a peer on another host. */
     private static Command fromAfar(Broker broker, Request request) throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
-            socket.setSoTimeout(Math.toIntExact(BrokerRig.PATIENCE.toMillis()));
+            socket.setSoTimeout(Math.toIntExact(BrokerRig.TIMEOUT.toMillis()));
             socket.getOutputStream().write(FROM_AFAR.getBytes(US_ASCII));
             Command command = Command.request(request.spec().code(), 1, request.toExt(), request.body());
             socket.getOutputStream().write(FrameCodec.encode(command, SerializeType.JSON));

@@ -84,7 +84,7 @@ class QuotaTest {
 
         CompletableFuture<Command> call(Request request) {
             return remoting.call(
-                    "127.0.0.1:" + broker.port(), new SignedRequest(request, credential), BrokerRig.PATIENCE);
+                    "127.0.0.1:" + broker.port(), new SignedRequest(request, credential), BrokerRig.TIMEOUT);
         }
 
         Command ask(Request request) {

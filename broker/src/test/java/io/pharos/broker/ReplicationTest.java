@@ -337,6 +337,6 @@ class ReplicationTest {
     }
 
     private static HaSocket classic(Broker master) throws IOException {
-        return HaSocket.connect("127.0.0.1:" + (master.port() + 1), BrokerRig.PATIENCE);
+        return HaSocket.connect("127.0.0.1:" + (master.port() + 1), BrokerRig.TIMEOUT);
     }
 }

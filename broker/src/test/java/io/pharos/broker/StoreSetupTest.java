@@ -21,7 +21,7 @@ class StoreSetupTest {
     }
 
     @Test
-    void flushingIsAsTheOriginalsByDefault() throws Exception {
+    void flushDefaultsAreThoseOfApacheRocketMq() throws Exception {
         StoreSettings settings = StoreSetup.of(BrokerRig.config(folder));
 
         assertThat(settings.syncFlush()).isFalse();

@@ -46,7 +46,7 @@ final class StoredFeatures {
         topics = assembly.add(new TopicsFeature(context, storage));
         groups = assembly.add(new GroupsFeature(context, storage.state()));
         offsets = assembly.add(new OffsetsFeature(context, storage, topics, groups.table()));
-        assembly.recover(context.noise());
+        assembly.recover(context.logLimiter());
         storage.state().lead();
         storage.becomeMaster();
     }

@@ -174,7 +174,7 @@ class TeamIsolationTest {
         HeartBeatBody body = new HeartBeatBody("requester", new TreeSet<>(Set.of(user)), new TreeMap<>(), 0, false);
         Command response = client.connect(broker.address())
                 .get()
-                .call(AccessRig.signed(user, HeartBeat.of(body)), BrokerRig.PATIENCE)
+                .call(AccessRig.signed(user, HeartBeat.of(body)), BrokerRig.TIMEOUT)
                 .get();
         assertThat(response.code()).isZero();
     }

@@ -69,7 +69,7 @@ class UnopenedQueuesTest {
     }
 
     @Test
-    void aStartLooksIntoNoQueueNorDoesWhatIsWrittenEachFewSeconds() {
+    void startupAndPeriodicWritesOpenNoQueue() {
         assertThat(opened()).isZero();
         assertThat(files.offsets().find("G", "T0", 0)).hasValue(1);
         assertThat(opened()).isOne();

@@ -23,13 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides on heartbeats: who comes in, and into which groups. One that may not be created is left out, and one whose members
- * subscribe otherwise is refused where all must subscribe alike. Where ids are not shared, nobody comes in while another client
- * with his lives. Thread-safe, never blocks.
+ * Decides which clients and groups a heartbeat registers. A group that may not be created is skipped. If identical
+ * subscriptions are required, a group whose members subscribe differently is rejected. If duplicate client ids are
+ * refused, a client is rejected while another live client has its id. Thread-safe; never blocks.
  */
 final class Admission {
-    /** A client waits three seconds for the answer to its heartbeat. */
-    private static final Duration PROOF_OF_LIFE = Duration.ofSeconds(1);
+    /** A client waits three seconds for the response to its heartbeat. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
     private static final Duration LOG_PERIOD = Duration.ofMinutes(1);
@@ -38,25 +38,26 @@ final class Admission {
     /** A heartbeat with more faulty entries is refused as a whole. */
     private static final int MAX_FAULTS = 100;
 
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Clients clients;
     private final HeartbeatGroups groups;
     private final Predicate<Connection> subscribed;
     private final FullHeartbeats full = new FullHeartbeats();
 
     /**
-     * Has let nobody in yet.
+     * Creates the admission check.
      *
-     * @param subscribed is told of each heartbeat, once it counts; gives whether the client pulls by what it has not said
+     * @param subscribed called for each heartbeat after it takes effect; returns whether the client still has pulls for
+     *     a subscription that it has not reported
      */
     Admission(Clients clients, HeartbeatGroups groups, Predicate<Connection> subscribed) {
         this.clients = clients;
-        noise = new LogLimiter(clients.clock(), "faulty heartbeat entries", LOG_PERIOD, LOG_LINES);
+        logLimiter = new LogLimiter(clients.clock(), "faulty heartbeat entries", LOG_PERIOD, LOG_LINES);
         this.groups = groups;
         this.subscribed = subscribed;
     }
 
-    /** Answers HEART_BEAT. A refusal is thrown, or comes as the answer. */
+    /** Handles HEART_BEAT. A rejection is either thrown or completes the returned stage exceptionally. */
     CompletionStage<Reply> heartbeat(HeartBeat request, Exchange exchange) {
         List<RequestFailed> faults = new ArrayList<>();
         Consumer<RequestFailed> skipped = fault -> {
@@ -65,7 +66,8 @@ final class Admission {
             }
             faults.add(fault);
         };
-        HeartBeatBody valid = only(HeartBeatBody.decode(request.body(), skipped), group -> isAllowed(group, skipped));
+        HeartBeatBody valid =
+                filterGroups(HeartBeatBody.decode(request.body(), skipped), group -> isAllowed(group, skipped));
         if (faults.isEmpty()) {
             return heartbeat(valid, exchange);
         }
@@ -74,7 +76,7 @@ final class Admission {
         }
         String remark = "faulty entries skipped: " + faults.size() + "; the first: "
                 + faults.get(0).remark();
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn(
                     "heartbeat accepted in part client=[{}] peer=[{}]: {}",
                     Quoted.bounded(valid.clientId()),
@@ -85,15 +87,15 @@ final class Admission {
                 .thenApply(reply -> new Reply(reply.code(), remark, reply.ext(), reply.body()));
     }
 
-    private CompletionStage<Reply> heartbeat(HeartBeatBody said, Exchange exchange) {
-        boolean isKnown = clients.session(exchange.connection().id(), said.clientId()) != null;
-        HeartBeatBody body = isKnown ? said : full.complete(said);
+    private CompletionStage<Reply> heartbeat(HeartBeatBody reported, Exchange exchange) {
+        boolean isKnown = clients.session(exchange.connection().id(), reported.clientId()) != null;
+        HeartBeatBody body = isKnown ? reported : full.complete(reported);
         SortedMap<String, String> differences = differencesOf(body, exchange.connection());
         if (differences.isEmpty()) {
-            return admitted(body, exchange);
+            return admit(body, exchange);
         }
-        // Its other groups, and what it produces, go on.
-        return admitted(only(body, group -> !differences.containsKey(group)), exchange)
+        // The client's other consumer groups and its producer groups are still registered.
+        return admit(filterGroups(body, group -> !differences.containsKey(group)), exchange)
                 .thenApply(reply -> {
                     String group = differences.firstKey();
                     throw new RequestFailed(
@@ -113,32 +115,34 @@ final class Admission {
         }
     }
 
-    /** How a client subscribes otherwise than the members of a group, by group, where all must subscribe alike. */
-    private SortedMap<String, String> differencesOf(HeartBeatBody beat, Connection connection) {
+    /**
+     * Describes, by group, how a client's subscriptions differ from the members'. Empty unless they must be identical.
+     */
+    private SortedMap<String, String> differencesOf(HeartBeatBody heartbeat, Connection connection) {
         SortedMap<String, String> differences = new TreeMap<>();
-        if (!clients.mustSubscribeAlike() || beat.leavesSubscriptionsOut()) {
+        if (!clients.requiresSameSubscriptions() || heartbeat.leavesSubscriptionsOut()) {
             return differences;
         }
-        Session session = new Session(connection, beat.clientId(), null, 0);
-        for (Membership said : beat.consumerGroups().values()) {
-            ConsumerGroup group = clients.group(said.group());
-            Member other = group == null ? null : group.firstBeside(session.key());
-            Member member = new Member(session, said, true, 0, 0);
+        Session session = new Session(connection, heartbeat.clientId(), null, 0);
+        for (Membership reported : heartbeat.consumerGroups().values()) {
+            ConsumerGroup group = clients.group(reported.group());
+            Member other = group == null ? null : group.firstOtherThan(session.key());
+            Member member = new Member(session, reported, true, 0, 0);
             if (other != null && !member.subscribesAs(other)) {
-                differences.put(said.group(), member.differenceFrom(other));
+                differences.put(reported.group(), member.differenceFrom(other));
             }
         }
         return differences;
     }
 
-    /** Lets a client in, unless its id is another's. */
-    private CompletionStage<Reply> admitted(HeartBeatBody body, Exchange exchange) {
+    /** Registers a client, unless another live client has its id. */
+    private CompletionStage<Reply> admit(HeartBeatBody body, Exchange exchange) {
         Connection holder = holderOf(body, exchange.connection());
         if (holder == null) {
-            return registered(body, exchange);
+            return register(body, exchange);
         }
-        return holder.call(ClientCalls.QUESTION, PROOF_OF_LIFE)
-                .handle((answer, failure) -> answer != null)
+        return holder.call(ClientCalls.PROBE, PROBE_TIMEOUT)
+                .handle((response, failure) -> response != null)
                 .thenCompose(isAlive -> {
                     if (isAlive) {
                         String why = "client id [" + Quoted.bounded(body.clientId()) + "] is in use by " + holder.peer()
@@ -146,20 +150,23 @@ final class Admission {
                         clients.refuse(exchange.connection(), why);
                         throw new RequestFailed(ResponseCode.SYSTEM_ERROR, why);
                     }
-                    return registered(body, exchange);
+                    return register(body, exchange);
                 });
     }
 
-    /** Whom a client's id belongs to already, when ids are not shared; null when it may come in. */
-    private @Nullable Connection holderOf(HeartBeatBody beat, Connection connection) {
-        Session own = clients.session(connection.id(), beat.clientId());
-        boolean comesIn = beat.consumerGroups().values().stream().anyMatch(said -> !said.isBroadcasting())
-                && (own == null || !own.sharesQueues());
-        return comesIn ? clients.holderOf(beat.clientId(), connection.id()) : null;
+    /**
+     * Returns the connection that already owns the client's id if duplicates are refused; null if the client may join.
+     */
+    private @Nullable Connection holderOf(HeartBeatBody heartbeat, Connection connection) {
+        Session own = clients.session(connection.id(), heartbeat.clientId());
+        boolean isJoining =
+                heartbeat.consumerGroups().values().stream().anyMatch(reported -> !reported.isBroadcasting())
+                        && (own == null || !own.sharesQueues());
+        return isJoining ? clients.holderOf(heartbeat.clientId(), connection.id()) : null;
     }
 
-    /** A heartbeat with these of its consumer groups. */
-    private static HeartBeatBody only(HeartBeatBody body, Predicate<String> wanted) {
+    /** Returns the heartbeat with only the matching consumer groups. */
+    private static HeartBeatBody filterGroups(HeartBeatBody body, Predicate<String> wanted) {
         SortedMap<String, Membership> rest = new TreeMap<>(body.consumerGroups());
         rest.keySet().removeIf(group -> !wanted.test(group));
         return rest.size() == body.consumerGroups().size()
@@ -168,14 +175,15 @@ final class Admission {
                         body.clientId(), body.producerGroups(), rest, body.fingerprint(), body.withoutSubscriptions());
     }
 
-    /** The client is there before its groups are on the disk: what it does next must not overtake this. */
-    private CompletionStage<Reply> registered(HeartBeatBody body, Exchange exchange) {
-        boolean unknown = clients.heartbeat(body, exchange.connection(), exchange.command());
-        full.note(body);
-        // Stock clients renew the versions of their subscriptions when they are given other queues. Fingerprints do not
-        // tell, and the heartbeat that would is left out when another one is under way.
-        boolean isBehind = subscribed.test(exchange.connection());
-        Reply reply = Reply.ok(new HeartBeat.Answer(true, body.fingerprint() == 0 || unknown || isBehind).toExt());
+    /** Registers the client before its groups are persisted, so that its next request cannot overtake the heartbeat. */
+    private CompletionStage<Reply> register(HeartBeatBody body, Exchange exchange) {
+        boolean needsSubscriptions = clients.heartbeat(body, exchange.connection(), exchange.command());
+        full.record(body);
+        // Apache RocketMQ's clients renew their subscription versions when they are assigned other queues. Fingerprints
+        // do not reveal that, and the client skips the heartbeat that would if another one is in flight.
+        boolean isOutdated = subscribed.test(exchange.connection());
+        Reply reply = Reply.ok(
+                new HeartBeat.Answer(true, body.fingerprint() == 0 || needsSubscriptions || isOutdated).toExt());
         return groups.create(
                         body.consumerGroups().values(), exchange.connection().host())
                 .thenApply(created -> reply);

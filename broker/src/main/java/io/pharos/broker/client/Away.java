@@ -5,9 +5,9 @@ import io.pharos.store.QueueName;
 import java.util.Set;
 
 /**
- * A member of a group when the broker ended, who is expected back.
+ * A consumer that was a group member when the broker stopped, and is expected to reconnect.
  *
- * @param queues that it consumed
+ * @param queues the queues that it consumed
  */
 public record Away(String clientId, Membership membership, Set<QueueName> queues) {
     /** Copies the queues. */

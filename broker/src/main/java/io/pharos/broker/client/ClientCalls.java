@@ -17,56 +17,56 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells clients of each other and asks them for signs of life, over their own connections; writes and counts what happens
- * to them. Thread-safe; never blocks.
+ * Sends rebalance notifications and liveness probes to clients over their own connections. Also logs and counts
+ * membership events. Thread-safe; never blocks.
  */
 public final class ClientCalls implements ClientEvents {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCalls.class);
 
     /**
-     * How a consumer fares in a group that nobody can be in. The Java clients 4.9.7 and 5.5.0 respond without a log line and
-     * without computing anything. The C++ and Go clients log every request that they respond to.
+     * The liveness probe: a request for the running info of a group that cannot exist. The Java clients 4.9.7 and 5.5.0
+     * respond without a log line and without computing anything. The C++ and Go clients log every request that they
+     * respond to.
      */
-    static final GetConsumerRunningInfo QUESTION = new GetConsumerRunningInfo("?", "?", false);
+    static final GetConsumerRunningInfo PROBE = new GetConsumerRunningInfo("?", "?", false);
 
-    /** A later answer is a sign of life all the same, but nobody waits for it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** A later response still proves that the client is alive, but the call no longer waits for it. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
     private static final int LINES_PER_PERIOD = 100;
 
-    private final LogLimiter noise;
-    private final LongAdder notices = new LongAdder();
-    private final LongAdder questions = new LongAdder();
-    private final LongAdder answers = new LongAdder();
+    private final LogLimiter logLimiter;
+    private final LongAdder notifications = new LongAdder();
+    private final LongAdder probes = new LongAdder();
+    private final LongAdder probeResponses = new LongAdder();
     private final LongAdder joins = new LongAdder();
     private final Map<Leaving, LongAdder> leaves = new EnumMap<>(Leaving.class);
 
-    /** Has counted nothing yet. */
     public ClientCalls(Clock clock) {
-        noise = new LogLimiter(clock, "consumers that come and go", LOG_PERIOD, LINES_PER_PERIOD);
-        for (Leaving why : Leaving.values()) {
-            leaves.put(why, new LongAdder());
+        logLimiter = new LogLimiter(clock, "consumers that come and go", LOG_PERIOD, LINES_PER_PERIOD);
+        for (Leaving reason : Leaving.values()) {
+            leaves.put(reason, new LongAdder());
         }
     }
 
     @Override
     public void tell(Member member, String group) {
-        notices.increment();
-        // One that fails does so with its connection, whose end is heard of.
+        notifications.increment();
+        // A notification fails only with its connection, and the closing of that is reported separately.
         CompletableFuture<Void> unused = member.connection().notify(new NotifyConsumerIdsChanged(group));
     }
 
     @Override
     public CompletionStage<?> ask(Connection connection) {
-        questions.increment();
-        return connection.call(QUESTION, PATIENCE).thenAccept(answer -> answers.increment());
+        probes.increment();
+        return connection.call(PROBE, PROBE_TIMEOUT).thenAccept(response -> probeResponses.increment());
     }
 
     @Override
     public void joined(String group, Member member) {
         joins.increment();
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.info(
                     "consumer joined group=[{}] client=[{}] peer=[{}]",
                     Quoted.bounded(group),
@@ -76,67 +76,67 @@ public final class ClientCalls implements ClientEvents {
     }
 
     @Override
-    public void left(String group, Member member, Leaving why) {
-        adderOf(why).increment();
-        if (noise.allows()) {
+    public void left(String group, Member member, Leaving reason) {
+        adderOf(reason).increment();
+        if (logLimiter.allows()) {
             LOG.info(
                     "consumer left group=[{}] client=[{}] peer=[{}] cause=[{}]",
                     Quoted.bounded(group),
                     Quoted.bounded(member.clientId()),
                     member.connection().peer(),
-                    why);
+                    reason);
         }
     }
 
     @Override
-    public void differs(String group, Member member, Member before) {
-        if (noise.allows()) {
+    public void differs(String group, Member member, Member existingMember) {
+        if (logLimiter.allows()) {
             LOG.warn(
                     "subscriptions differ group=[{}] difference=[{}]: each gets its own; of a queue"
                             + " it is given, a member skips the messages that it does not subscribe to",
                     Quoted.bounded(group),
-                    member.differenceFrom(before));
+                    member.differenceFrom(existingMember));
         }
     }
 
     @Override
-    public void duplicate(String clientId, Connection there, Connection also, String consequence) {
-        if (noise.allows()) {
+    public void duplicate(String clientId, Connection existing, Connection duplicate, String consequence) {
+        if (logLimiter.allows()) {
             LOG.warn(
                     "client id used twice client=[{}] peer=[{}] other=[{}]: {}; give each process an instanceName of its own",
                     Quoted.bounded(clientId),
-                    there.peer(),
-                    also.peer(),
+                    existing.peer(),
+                    duplicate.peer(),
                     consequence);
         }
     }
 
-    /** Members that were told that others have come or gone. */
+    /** The number of rebalance notifications sent to members. */
     public long notices() {
-        return notices.sum();
+        return notifications.sum();
     }
 
-    /** Signs of life that were asked for. */
+    /** The number of liveness probes sent. */
     public long questions() {
-        return questions.sum();
+        return probes.sum();
     }
 
-    /** Signs of life that came when asked for. */
+    /** The number of probe responses received. */
     public long answers() {
-        return answers.sum();
+        return probeResponses.sum();
     }
 
-    /** Members that came into a group. */
+    /** The number of times that a member joined a group. */
     public long joins() {
         return joins.sum();
     }
 
-    /** Members that left a group for a reason. */
-    public long leaves(Leaving why) {
-        return adderOf(why).sum();
+    /** The number of times that a member left a group for the given reason. */
+    public long leaves(Leaving reason) {
+        return adderOf(reason).sum();
     }
 
-    private LongAdder adderOf(Leaving why) {
-        return Objects.requireNonNull(leaves.get(why));
+    private LongAdder adderOf(Leaving reason) {
+        return Objects.requireNonNull(leaves.get(reason));
     }
 }

@@ -3,28 +3,28 @@ package io.pharos.broker.client;
 import io.pharos.remoting.Connection;
 import java.util.concurrent.CompletionStage;
 
-/** What the registry has done to the world around it. All methods are called without a lock held. */
+/** Receives the events and outgoing calls of the client registry. No lock is held when a method is called. */
 public interface ClientEvents {
 
-    /** Tells a member that others have come or gone. */
+    /** Notifies a member that its group has changed, so that it rebalances. */
     void tell(Member member, String group);
 
-    /** Asks a client for a sign of life; completes when any answer came, exceptionally when the connection ended. */
+    /** Sends a liveness probe. Completes on any response, or exceptionally if the connection closes. */
     CompletionStage<?> ask(Connection connection);
 
-    /** A member came. */
+    /** Called when a member has joined a group. */
     void joined(String group, Member member);
 
-    /** A member left. */
-    void left(String group, Member member, Leaving why);
+    /** Called when a member has left a group. */
+    void left(String group, Member member, Leaving reason);
 
-    /** A member subscribes otherwise than one that was there before. */
-    void differs(String group, Member member, Member before);
+    /** Called when a member's subscriptions differ from those of an existing member. */
+    void differs(String group, Member member, Member existingMember);
 
     /**
-     * A client id that is there already came over another living connection.
+     * Called when a registered client id is also used on another live connection.
      *
-     * @param consequence what comes of it, as a part of a sentence
+     * @param consequence the effect of the duplicate, as part of a sentence
      */
-    void duplicate(String clientId, Connection there, Connection also, String consequence);
+    void duplicate(String clientId, Connection existing, Connection duplicate, String consequence);
 }

@@ -34,7 +34,7 @@ import java.util.SortedSet;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** The handlers of who is there. */
+/** Handles heartbeats, queue locks and queries about connected clients. */
 public final class ClientHandlers {
     private final Clients clients;
     private final QueueLocks locks;
@@ -44,7 +44,8 @@ public final class ClientHandlers {
     /**
      * Creates the handlers.
      *
-     * @param subscribed is told of each heartbeat, once it counts; gives whether the client pulls by what it has not said
+     * @param subscribed called for each heartbeat after it takes effect; returns whether the client still has pulls for
+     *     a subscription that it has not reported
      */
     public ClientHandlers(
             Clients clients,
@@ -59,15 +60,15 @@ public final class ClientHandlers {
     }
 
     /**
-     * Enters the handlers.
+     * Registers the handlers.
      *
-     * @param admin for what is long
+     * @param admin runs the requests that may take long
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         enter(table, admin, new SqlFilters(admin, Clock.system()), Clock.system());
     }
 
-    /** The same with SQL92 filters. */
+    /** Registers the handlers with the given SQL92 filters. */
     public void enter(RequestTable.Builder table, Executor admin, SqlFilters filters, Clock clock) {
         table.onEventLoop(HeartBeat.SPEC, admission::heartbeat)
                 .on(filters.executor(), CheckClientConfig.SPEC, answering(new SubscriptionCheck(filters, clock)::check))

@@ -3,18 +3,21 @@ package io.pharos.broker.client;
 import java.time.Duration;
 
 /**
- * When clients are asked, believed gone, and told of each other. Immutable.
+ * The settings of client failure detection, rebalance notifications and admission. Immutable.
  *
- * @param probeAfter a consumer's connection that is silent this long is asked for a sign of life; zero: nobody is asked, and
- *     nobody believed gone for his silence
- * @param lostAfter one that is silent this long, asked and without an answer, loses its memberships; zero for never
- * @param expiry a client without a heartbeat for this long loses its memberships; 120 s in the original
- * @param lossWithin after which the operating system should give up on a client's host; zero to leave that to it
- * @param window a member is told of changes at most once in this time on average, and after at most this time
- * @param manySilent for at most how long nobody is believed gone when nearly all fall silent together
- * @param refuseDuplicates whether a client id that is there already on another living connection is refused
- * @param refuseDifferences whether a consumer that subscribes otherwise than its group is refused
- * @param mostBytes of the heap for what all clients say of themselves
+ * @param probeAfter the idle time after which a consumer's connection is probed; zero disables probes and the eviction
+ *     of unresponsive consumers
+ * @param lostAfter the idle time after which a consumer that has not responded to a probe loses its memberships; zero
+ *     for never
+ * @param expiry the time without a heartbeat after which a client loses its memberships; 120 s in Apache RocketMQ
+ * @param lossWithin the time after which the operating system should give up on a client's host; zero keeps the
+ *     system's default
+ * @param window a member is notified of changes at most once per window on average, and at most one window late
+ * @param manySilent the maximum time for which evictions are suspended when nearly all consumers become unresponsive
+ *     together
+ * @param refuseDuplicates whether to reject a client id that is in use on another live connection
+ * @param refuseDifferences whether to reject a consumer whose subscriptions differ from its group's
+ * @param mostBytes the maximum heap size of the heartbeat data of all clients
  */
 public record ClientSettings(
         Duration probeAfter,
@@ -26,7 +29,7 @@ public record ClientSettings(
         boolean refuseDuplicates,
         boolean refuseDifferences,
         long mostBytes) {
-    /** Silence of 5 s is asked about, of 10 s believed. */
+    /** Probes a consumer after 5 s without traffic, and evicts it after 10 s. */
     public static final ClientSettings DEFAULT = new ClientSettings(
             Duration.ofSeconds(5),
             Duration.ofSeconds(10),
@@ -39,12 +42,13 @@ public record ClientSettings(
             64L << 20);
 
     /**
-     * After which the operating system should give up on the host of a consumer that answers questions. Those find its loss
-     * sooner; what ends all connections while this host's own network is away would take all consumers for gone.
+     * The time after which the operating system should give up on the host of a consumer that responds to probes.
+     * Probes detect its loss sooner. A shorter timeout would close all connections, and so evict all consumers, during
+     * an outage of the broker's own network.
      */
-    Duration answeringLossWithin() {
-        Duration patience = lostAfter.plus(manySilent);
-        boolean isAsked = !probeAfter.isZero() && !lostAfter.isZero();
-        return isAsked && patience.compareTo(lossWithin) > 0 ? patience : lossWithin;
+    Duration probedConsumerTimeout() {
+        Duration timeout = lostAfter.plus(manySilent);
+        boolean isProbed = !probeAfter.isZero() && !lostAfter.isZero();
+        return isProbed && timeout.compareTo(lossWithin) > 0 ? timeout : lossWithin;
     }
 }

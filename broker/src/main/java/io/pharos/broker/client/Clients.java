@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is there. Every way in which a member leaves ends in {@link #leave}, which happens once for each membership and
- * belongs to the connection that it came over: what is late changes nothing. Thread-safe; readers take immutable values, and
- * what says nothing new takes no lock.
+ * The registry of connected clients. Every removal of a member goes through {@link #leave}, once per membership. A
+ * membership belongs to the connection that registered it, so late events change nothing. Thread-safe: readers get
+ * immutable values, and a heartbeat without changes takes no lock.
  */
 public final class Clients {
     /** Bytes of the client memory budget for each read position; a position uses about a tenth of that. */
@@ -38,28 +38,28 @@ public final class Clients {
     private final Clock clock;
     private final ClientEvents events;
     private final QueueLocks locks;
-    private final Notices notices;
+    private final RebalanceNotifier notifier;
     private final Predicate<String> notified;
-    private final Vigil vigil;
-    private final Namesakes namesakes;
-    private final Returning returning;
+    private final ClientFailureDetector failureDetector;
+    private final DuplicateClientIds duplicateIds;
+    private final RestoredMembers restored;
     private final Producers producers = new Producers();
-    private final Remembered remembered;
+    private final HeartbeatQuota quota;
     private final ReadPositions positions;
     private final Refusals refusals = new Refusals();
 
-    /** Orders changes of sessions and groups. Nobody outside is called with it held. */
+    /** Serializes changes to sessions and groups. No callback runs while it is held. */
     private final Object lock = new Object();
 
     private final Sessions sessions = new Sessions();
     private final Map<String, ConsumerGroup> groups = new ConcurrentHashMap<>();
 
     /**
-     * Knows nobody yet.
+     * Creates an empty registry.
      *
-     * @param caughtUp runs a task once all that had arrived was handled
-     * @param locks are released or orphaned when their holder leaves
-     * @param notified whether members of a group are told of each other
+     * @param caughtUp runs a task once all requests that have already arrived are handled
+     * @param locks the queue locks, which are released or orphaned when their holder leaves
+     * @param notified whether the members of a group get rebalance notifications
      */
     public Clients(
             ClientSettings settings,
@@ -74,27 +74,27 @@ public final class Clients {
         this.events = events;
         this.locks = locks;
         this.notified = notified;
-        remembered = new Remembered(settings.mostBytes());
+        quota = new HeartbeatQuota(settings.mostBytes());
         positions = new ReadPositions(settings.mostBytes() / BYTES_PER_POSITION);
-        vigil = new Vigil(settings, clock);
-        namesakes = new Namesakes(clock);
-        returning = new Returning(clock);
-        notices = new Notices(clock, scheduler, caughtUp, settings.window(), this::tell);
-        Scheduler.Cancellation unused = scheduler.every(vigil.period(), this::scan);
+        failureDetector = new ClientFailureDetector(settings, clock);
+        duplicateIds = new DuplicateClientIds(clock);
+        restored = new RestoredMembers(clock);
+        notifier = new RebalanceNotifier(clock, scheduler, caughtUp, settings.window(), this::notifyMembers);
+        Scheduler.Cancellation unused = scheduler.every(failureDetector.period(), this::scan);
     }
 
-    /** Expects members of before a restart. To be called before clients come. */
+    /** Restores the members from before a restart. Must be called before clients connect. */
     public void expect(List<Away> members) {
-        returning.expect(members);
+        restored.expect(members);
     }
 
     /**
-     * The members as they are now, those who are expected back among them, for the next start.
+     * Returns the members to persist for the next startup, including restored members that have not reconnected.
      *
-     * @param pulled which queues each group pulls, by connection
+     * @param pulled the queues that each group pulls, by connection
      */
     public List<Away> members(Map<String, Map<Long, Set<QueueName>>> pulled) {
-        List<Away> members = new ArrayList<>(returning.members());
+        List<Away> members = new ArrayList<>(restored.members());
         for (ConsumerGroup group : groups.values()) {
             Map<Long, Set<QueueName>> queues = pulled.getOrDefault(group.name(), Map.of());
             group.members().stream()
@@ -108,25 +108,27 @@ public final class Clients {
         return members;
     }
 
-    /** Somebody asks for a queue or says how far he is in it, who may be a member that is expected back. */
+    /** Records a pull or an offset commit, which may come from a restored member. */
     public void asked(String group, String topic, int queueId, long connectionId) {
-        returning.asked(group, topic, queueId, connectionId);
+        restored.recordAccess(group, topic, queueId, connectionId);
     }
 
-    /** What a member wants of a topic that is expected back and has not said who he is; null when that cannot be known. */
+    /**
+     * Returns the subscription to a topic of a restored member that has sent no heartbeat yet; null if it is unknown.
+     */
     public @Nullable Subscribed expected(String group, String topic) {
-        return returning.subscribed(group, topic);
+        return restored.subscribed(group, topic);
     }
 
-    /** The client ids of a group, those who are expected back among them, as a body; null when there are none. */
+    /** Returns a group's client ids, including restored members, as a response body; null if there are none. */
     @Nullable
     ByteBuffer idList(String name) {
         ConsumerGroup group = groups.get(name);
-        Set<String> away = returning.ids(name);
-        if (away.isEmpty()) {
+        Set<String> restoredIds = restored.ids(name);
+        if (restoredIds.isEmpty()) {
             return group == null ? null : group.idList();
         }
-        Set<String> all = new TreeSet<>(away);
+        Set<String> all = new TreeSet<>(restoredIds);
         if (group != null) {
             all.addAll(group.clientIds());
         }
@@ -134,53 +136,53 @@ public final class Clients {
     }
 
     /**
-     * A client says who it is.
+     * Registers or renews a client.
      *
-     * @return whether it should say its subscriptions in full
-     * @throws RequestFailed when its connection speaks for too many clients, or it says more than there is room for
+     * @return whether the client should send its full subscriptions
+     * @throws RequestFailed if the connection has too many clients, or the heartbeat exceeds the memory quota
      */
-    public boolean heartbeat(HeartBeatBody beat, Connection connection, Command command) {
-        Session known = session(connection.id(), beat.clientId());
-        if (known != null && known.isAs(beat)) {
+    public boolean heartbeat(HeartBeatBody heartbeat, Connection connection, Command command) {
+        Session known = session(connection.id(), heartbeat.clientId());
+        if (known != null && known.matches(heartbeat)) {
             renew(known);
             return false;
         }
         List<Runnable> effects = new ArrayList<>();
-        boolean unknown = false;
+        boolean needsSubscriptions = false;
         synchronized (lock) {
             if (!connection.isOpen()) {
-                // Its end was or will be heard; nothing would ever take this away again.
+                // The close event may already have been handled, so nothing would ever remove the session.
                 return false;
             }
-            Session there = session(connection.id(), beat.clientId());
-            if (there != null) {
-                remembered.change(there, beat);
+            Session existing = session(connection.id(), heartbeat.clientId());
+            if (existing != null) {
+                quota.change(existing, heartbeat);
             }
-            Session session = there != null ? there : begin(beat, connection, command, effects);
+            Session session = existing != null ? existing : openSession(heartbeat, connection, command, effects);
             renew(session);
-            for (String group : List.copyOf(session.lost.keySet())) {
-                if (!beat.consumerGroups().containsKey(group)) {
-                    renounce(session, group);
+            for (String group : List.copyOf(session.evicted.keySet())) {
+                if (!heartbeat.consumerGroups().containsKey(group)) {
+                    dropEvicted(session, group);
                 }
             }
             restore(session, effects);
             for (String group : List.copyOf(session.members.keySet())) {
-                if (!beat.consumerGroups().containsKey(group)) {
+                if (!heartbeat.consumerGroups().containsKey(group)) {
                     leave(session, group, Leaving.DROPPED, effects);
                 }
             }
-            for (Membership membership : beat.consumerGroups().values()) {
-                unknown |= join(session, membership, beat, effects);
+            for (Membership membership : heartbeat.consumerGroups().values()) {
+                needsSubscriptions |= join(session, membership, heartbeat, effects);
             }
-            producers.set(session, beat.producerGroups());
+            producers.set(session, heartbeat.producerGroups());
         }
         effects.forEach(Runnable::run);
-        return unknown;
+        return needsSubscriptions;
     }
 
     private void renew(Session session) {
-        session.beatNanos = vigil.nowNanos();
-        session.beatMillis = clock.wallMillis();
+        session.heartbeatNanos = failureDetector.nowNanos();
+        session.heartbeatMillis = clock.wallMillis();
     }
 
     @Nullable
@@ -188,48 +190,49 @@ public final class Clients {
         return sessions.find(connectionId, clientId);
     }
 
-    private Session begin(HeartBeatBody beat, Connection connection, Command command, List<Runnable> effects) {
-        sessions.checkRoom(connection.id());
-        Session session = new Session(connection, beat.clientId(), command.language(), command.version());
-        remembered.change(session, beat);
-        session.begunNanos = clock.monotonicNanos();
-        session.seenNanos = vigil.nowNanos();
+    private Session openSession(
+            HeartBeatBody heartbeat, Connection connection, Command command, List<Runnable> effects) {
+        sessions.checkCapacity(connection.id());
+        Session session = new Session(connection, heartbeat.clientId(), command.language(), command.version());
+        quota.change(session, heartbeat);
+        session.createdNanos = clock.monotonicNanos();
+        session.seenNanos = failureDetector.nowNanos();
         sessions.add(session);
-        namesakes.add(session);
+        duplicateIds.add(session);
         if (!settings.lossWithin().isZero()) {
             effects.add(() -> connection.noticeLossWithin(settings.lossWithin()));
         }
         return session;
     }
 
-    /** Gives whether the subscriptions are wanted in full. */
-    private boolean join(Session session, Membership said, HeartBeatBody beat, List<Runnable> effects) {
-        String name = said.group();
+    /** Adds or updates a membership. Returns whether the client should send its full subscriptions. */
+    private boolean join(Session session, Membership reported, HeartBeatBody heartbeat, List<Runnable> effects) {
+        String name = reported.group();
         Member before = session.members.get(name);
-        if (before != null && before.isAs(said, beat)) {
+        if (before != null && before.matches(reported, heartbeat)) {
             return false;
         }
-        Member member = Member.after(before, session, said, beat, clock.wallMillis());
+        Member member = Member.after(before, session, reported, heartbeat, clock.wallMillis());
         if (before != null && !before.subscribesAs(member)) {
             positions.resubscribed(name, session.connection.id());
         }
         ConsumerGroup group = groups.getOrDefault(name, new ConsumerGroup(name));
-        enter(session, group, member, effects);
+        addMember(session, group, member, effects);
         if (before != null
                 && !before.subscriptions()
                         .keySet()
                         .equals(member.subscriptions().keySet())) {
-            effects.add(() -> notices.changed(name, false));
+            effects.add(() -> notifier.changed(name, false));
         }
-        Member other = group.firstBeside(session.key());
-        boolean isOther = before == null || !before.complete() || !before.subscribesAs(member);
-        if (other != null && isOther && member.complete() && !member.subscribesAs(other)) {
+        Member other = group.firstOtherThan(session.key());
+        boolean hasChanged = before == null || !before.complete() || !before.subscribesAs(member);
+        if (other != null && hasChanged && member.complete() && !member.subscribesAs(other)) {
             effects.add(() -> events.differs(name, member, other));
         }
-        return beat.leavesSubscriptionsOut() && !member.isAs(said, beat);
+        return heartbeat.leavesSubscriptionsOut() && !member.matches(reported, heartbeat);
     }
 
-    private void enter(Session session, ConsumerGroup group, Member member, List<Runnable> effects) {
+    private void addMember(Session session, ConsumerGroup group, Member member, List<Runnable> effects) {
         String name = group.name();
         groups.put(name, group.with(session.key(), member));
         if (session.members.put(name, member) != null) {
@@ -239,29 +242,29 @@ public final class Clients {
         if (Member.isSharing(member.membership())) {
             positions.track(name, session.connection.id());
         }
-        boolean isExpected = returning.settle(name, session.clientId);
+        boolean isExpected = restored.settle(name, session.clientId);
         effects.add(() -> events.joined(name, member));
         if (isExpected) {
-            // No news to anybody; and who shares out queues while his route still lacks this broker would lose them.
+            // The member list is unchanged. A client that rebalances while its route lacks this broker would drop its
+            // queues.
             return;
         }
         if (group.named(session.clientId) == null) {
-            effects.add(() -> notices.changed(name, false));
-        } else if (isTold(name, member)) {
-            // A client that comes over a new connection is no news but for itself: what it was told over the old one is
-            // lost.
+            effects.add(() -> notifier.changed(name, false));
+        } else if (isNotified(name, member)) {
+            // Only the client that reconnects is notified, because notifications on its old connection were lost.
             effects.add(() -> events.tell(member, name));
         }
     }
 
-    /** A client leaves groups; what it is not in is nothing to it. */
+    /** Removes a client from a producer group, a consumer group or both. Groups that it is not in are ignored. */
     public void unregister(
             String clientId, @Nullable String producer, @Nullable String consumer, Connection connection) {
         if (consumer != null) {
             locks.release(consumer, clientId, connection.id());
         }
-        if (consumer != null && returning.settle(consumer, clientId)) {
-            notices.changed(consumer, true);
+        if (consumer != null && restored.settle(consumer, clientId)) {
+            notifier.changed(consumer, true);
         }
         List<Runnable> effects = new ArrayList<>();
         synchronized (lock) {
@@ -273,45 +276,45 @@ public final class Clients {
                 producers.remove(session, producer);
             }
             if (consumer != null) {
-                renounce(session, consumer);
+                dropEvicted(session, consumer);
                 leave(session, consumer, Leaving.UNREGISTERED, effects);
             }
         }
         effects.forEach(Runnable::run);
     }
 
-    /** A client that was taken for gone is so from a group: it may have taken locks before anybody knew that it is back. */
-    private void renounce(Session session, String group) {
-        if (session.lost.remove(group) != null) {
+    /** Drops an evicted client's membership for good. It may have acquired locks before its return was detected. */
+    private void dropEvicted(Session session, String group) {
+        if (session.evicted.remove(group) != null) {
             positions.forget(group, session.connection.id());
             locks.orphan(group, session.clientId, session.connection.id());
         }
     }
 
-    /** A connection has ended, for whatever reason. */
+    /** Removes the clients of a connection that has closed for any reason. */
     public void closed(Connection connection) {
         List<Runnable> effects = new ArrayList<>();
         synchronized (lock) {
             refusals.end(connection.id());
             sessions.removeAll(connection.id()).forEach(session -> end(session, Leaving.DISCONNECTED, effects));
         }
-        returning.closed(connection.id());
+        restored.closed(connection.id());
         locks.orphanAll(connection.id());
         effects.forEach(Runnable::run);
     }
 
-    private void end(Session session, Leaving why, List<Runnable> effects) {
-        List.copyOf(session.members.keySet()).forEach(group -> leave(session, group, why, effects));
+    private void end(Session session, Leaving reason, List<Runnable> effects) {
+        List.copyOf(session.members.keySet()).forEach(group -> leave(session, group, reason, effects));
         producers.set(session, Set.of());
-        namesakes.remove(session);
-        remembered.forget(session);
-        session.lost.keySet().forEach(group -> positions.forget(group, session.connection.id()));
-        session.lost.clear();
-        session.isLost = false;
+        duplicateIds.remove(session);
+        quota.forget(session);
+        session.evicted.keySet().forEach(group -> positions.forget(group, session.connection.id()));
+        session.evicted.clear();
+        session.isEvicted = false;
     }
 
-    /** The one way out of a group. */
-    private void leave(Session session, String name, Leaving why, List<Runnable> effects) {
+    /** Removes a member from a group. All removals go through this method. */
+    private void leave(Session session, String name, Leaving reason, List<Runnable> effects) {
         Member member = session.members.remove(name);
         ConsumerGroup group = groups.get(name);
         if (member == null || group == null) {
@@ -323,113 +326,112 @@ public final class Clients {
         } else {
             groups.put(name, rest);
         }
-        if (why != Leaving.SILENT) {
+        if (reason != Leaving.SILENT) {
             positions.forget(name, session.connection.id());
         }
         Member elsewhere = rest.named(session.clientId);
-        if (elsewhere == null || why == Leaving.UNREGISTERED || why == Leaving.DROPPED) {
+        if (elsewhere == null || reason == Leaving.UNREGISTERED || reason == Leaving.DROPPED) {
             locks.orphan(name, session.clientId, session.connection.id());
         } else {
             locks.move(name, session.clientId, session.connection.id(), elsewhere.connection());
         }
-        effects.add(() -> events.left(name, member, why));
+        effects.add(() -> events.left(name, member, reason));
         if (elsewhere == null) {
-            effects.add(() -> notices.changed(name, true));
+            effects.add(() -> notifier.changed(name, true));
         }
     }
 
-    /** It is back: it gets its memberships again. */
+    /** Gives an evicted client its memberships back. */
     private void restore(Session session, List<Runnable> effects) {
-        session.lost.forEach((name, member) -> {
+        session.evicted.forEach((name, member) -> {
             ConsumerGroup group = groups.getOrDefault(name, new ConsumerGroup(name));
-            enter(session, group, member, effects);
+            addMember(session, group, member, effects);
         });
-        session.lost.clear();
-        session.isLost = false;
+        session.evicted.clear();
+        session.isEvicted = false;
     }
 
-    /** Has the members of a group look anew at which queues are theirs, as after a change among them. */
+    /** Makes the members of a group rebalance, as after a membership change. */
     public void rouse(String group) {
-        notices.changed(group, false);
+        notifier.changed(group, false);
     }
 
-    private boolean isTold(String group, Member member) {
+    private boolean isNotified(String group, Member member) {
         return !member.isBroadcasting() && notified.test(group);
     }
 
-    private void tell(String name) {
+    private void notifyMembers(String name) {
         ConsumerGroup group = groups.get(name);
         if (group != null) {
             group.members().stream()
-                    .filter(member -> isTold(name, member))
+                    .filter(member -> isNotified(name, member))
                     .forEach(member -> events.tell(member, name));
         }
     }
 
-    /** Asks the silent, believes in the end that they are gone, and takes away those without a heartbeat. */
+    /** Probes idle clients, evicts unresponsive ones, and removes those whose heartbeat has expired. */
     private void scan() {
-        vigil.begin();
-        List<Session> silent = new ArrayList<>();
-        int followed = 0;
-        int heard = 0;
-        for (List<Session> here : sessions.byConnection()) {
-            for (Session session : here) {
-                switch (vigil.look(session)) {
-                    case FINE -> {}
-                    case TO_ASK -> ask(session);
-                    case SILENT -> silent.add(session);
+        failureDetector.startScan();
+        List<Session> unresponsive = new ArrayList<>();
+        int monitored = 0;
+        int responsive = 0;
+        for (List<Session> onConnection : sessions.byConnection()) {
+            for (Session session : onConnection) {
+                switch (failureDetector.check(session)) {
+                    case HEALTHY -> {}
+                    case NEEDS_PROBE -> probe(session);
+                    case UNRESPONSIVE -> unresponsive.add(session);
                     case EXPIRED -> expire(session);
-                    case BACK -> welcome(session);
+                    case RECOVERED -> readmit(session);
                 }
-                if (vigil.isFollowed(session)) {
-                    followed++;
-                    heard += vigil.isHeard(session) ? 1 : 0;
+                if (failureDetector.isMonitored(session)) {
+                    monitored++;
+                    responsive += failureDetector.isResponsive(session) ? 1 : 0;
                 }
             }
         }
-        if (!vigil.isDeaf(heard, followed)) {
-            silent.stream()
-                    .filter(session -> session.connection.heardNanos() == session.heardNanos)
-                    .forEach(this::lose);
+        if (!failureDetector.isIsolated(responsive, monitored)) {
+            unresponsive.stream()
+                    .filter(session -> session.connection.heardNanos() == session.lastReadNanos)
+                    .forEach(this::evict);
         }
-        namesakes.look(this::ask, pair -> {
+        duplicateIds.scan(this::probe, pair -> {
             events.duplicate(pair.older.clientId, pair.older.connection, pair.newer.connection, pair.use.consequence);
-            if (settings.refuseDuplicates() && pair.use == Namesakes.Use.CONSUMING) {
-                // It was too slow to answer when the other one came.
-                lose(pair.older);
+            if (settings.refuseDuplicates() && pair.use == DuplicateClientIds.Use.CONSUMING) {
+                // The older client responded too late when the newer one joined.
+                evict(pair.older);
             }
         });
-        returning
-                .giveUp((group, connectionId) -> member(group, connectionId) != null)
-                .forEach(group -> notices.changed(group, true));
-        locks.expireOrphans().forEach(group -> notices.changed(group, true));
-        notices.forgetOld();
+        restored.removeTimedOut((group, connectionId) -> member(group, connectionId) != null)
+                .forEach(group -> notifier.changed(group, true));
+        locks.expireOrphans().forEach(group -> notifier.changed(group, true));
+        notifier.forgetOld();
         locks.forgetOld();
     }
 
-    private void ask(Session session) {
-        events.ask(session.connection).whenComplete((answer, failure) -> {
+    private void probe(Session session) {
+        events.ask(session.connection).whenComplete((response, failure) -> {
             if (failure == null) {
-                if (!session.answers && !settings.lossWithin().isZero()) {
-                    session.connection.noticeLossWithin(settings.answeringLossWithin());
+                if (!session.respondsToProbes && !settings.lossWithin().isZero()) {
+                    session.connection.noticeLossWithin(settings.probedConsumerTimeout());
                 }
-                session.answers = true;
-                if (session.isLost) {
-                    welcome(session);
+                session.respondsToProbes = true;
+                if (session.isEvicted) {
+                    readmit(session);
                 }
             }
         });
     }
 
-    /** It was taken for gone and is not. */
-    private void welcome(Session session) {
+    /** Readmits an evicted client that has turned out to be alive. */
+    private void readmit(Session session) {
         List<Runnable> effects = new ArrayList<>();
         synchronized (lock) {
             if (session.connection.isOpen()) {
                 renew(session);
                 if (holderOf(session.clientId, session.connection.id()) != null) {
-                    // Its id is another's by now. Its next heartbeat is answered so, or brings it back.
-                    List.copyOf(session.lost.keySet()).forEach(group -> renounce(session, group));
+                    // Another client has its id now. Its next heartbeat is either rejected or registers it again.
+                    List.copyOf(session.evicted.keySet()).forEach(group -> dropEvicted(session, group));
                 }
                 restore(session, effects);
             }
@@ -437,19 +439,19 @@ public final class Clients {
         effects.forEach(Runnable::run);
     }
 
-    private void lose(Session session) {
+    private void evict(Session session) {
         List<Runnable> effects = new ArrayList<>();
         synchronized (lock) {
             if (session.connection.isOpen()) {
-                session.lost.putAll(session.members);
-                session.isLost = true;
+                session.evicted.putAll(session.members);
+                session.isEvicted = true;
                 List.copyOf(session.members.keySet()).forEach(group -> leave(session, group, Leaving.SILENT, effects));
             }
         }
         effects.forEach(Runnable::run);
     }
 
-    /** As the original does: what a client that says nothing of itself has to say, it says over a new connection. */
+    /** Removes a client without heartbeats. As with Apache RocketMQ, it then has to open a new connection. */
     private void expire(Session session) {
         List<Runnable> effects = new ArrayList<>();
         synchronized (lock) {
@@ -463,28 +465,29 @@ public final class Clients {
         effects.forEach(Runnable::run);
     }
 
-    /** A group with at least one member; null for any other. */
+    /** Returns a group, or null if it has no members. */
     public @Nullable ConsumerGroup group(String name) {
         return groups.get(name);
     }
 
-    /** The member of a group on a connection; null when there is none. Cheap: each pull asks. */
+    /** Returns the group's member on a connection, or null. Cheap, because every pull calls it. */
     public @Nullable Member member(String group, long connectionId) {
         return sessions.member(group, connectionId);
     }
 
     /**
-     * Whether a client may have queues of a group for itself: not when it has said who it is and is no member, as after its
-     * farewell, since nothing would give them back. After a restart of this server, who has not said it yet may.
+     * Whether a client may lock queues of a group. A registered client that is not a member, for example after it has
+     * unregistered, may not, because nothing would release the locks. A client that has sent no heartbeat since the
+     * broker restarted may.
      */
     boolean mayLock(String group, String clientId, long connectionId) {
         Session session = session(connectionId, clientId);
-        return session == null || session.isLost || session.members.containsKey(group);
+        return session == null || session.isEvicted || session.members.containsKey(group);
     }
 
     /** Whether a client on a connection was removed as unresponsive, and is not restored yet. */
     public boolean isEvicted(long connectionId) {
-        return sessions.on(connectionId).stream().anyMatch(session -> session.isLost);
+        return sessions.on(connectionId).stream().anyMatch(session -> session.isEvicted);
     }
 
     /** The newest connection of a client, whether it consumes or produces; null when it has none. */
@@ -494,7 +497,7 @@ public final class Clients {
 
     /** All connections that use a client id, oldest first. Not part of the public API. */
     public List<Connection> connectionsOf(String clientId) {
-        return namesakes.connections(clientId);
+        return duplicateIds.connections(clientId);
     }
 
     /** All groups with members, by name. */
@@ -507,12 +510,12 @@ public final class Clients {
         return positions;
     }
 
-    /** The connection of a group's producers, each in turn; null if none is connected. */
+    /** Returns the connection of one of a group's producers, in round-robin order; null if none is connected. */
     public @Nullable Connection nextProducer(String group) {
         return nextProducer(group, connection -> true);
     }
 
-    /** The same among the connections that meet a condition, which must be quick. */
+    /** As {@link #nextProducer(String)}, among the connections that meet a condition. The condition must be quick. */
     public @Nullable Connection nextProducer(String group, Predicate<Connection> eligible) {
         return producers.next(group, eligible);
     }
@@ -530,66 +533,66 @@ public final class Clients {
         return producers;
     }
 
-    /** Clients that are connected: one for each id and connection. */
+    /** The number of connected clients, counting each pair of client id and connection once. */
     public int size() {
         return sessions.size();
     }
 
-    /** What is wrong in a group as far as it is known: a sentence for each thing, a bounded number of them. */
+    /** Returns the known problems of a group, one sentence each. Their number is bounded. */
     public List<String> findings(ConsumerGroup group) {
         List<String> findings = new ArrayList<>(group.differences());
-        findings.addAll(namesakes.findings(Namesakes.Use.CONSUMING, group.name()));
+        findings.addAll(duplicateIds.findings(DuplicateClientIds.Use.CONSUMING, group.name()));
         return findings;
     }
 
-    /** The same for a group of producers. */
+    /** Returns the known problems of a producer group. */
     List<String> producerFindings(String group) {
-        return namesakes.findings(Namesakes.Use.PRODUCING, group);
+        return duplicateIds.findings(DuplicateClientIds.Use.PRODUCING, group);
     }
 
-    /** Groups whose members subscribe differently. */
+    /** The number of groups whose members subscribe differently. */
     public int mixedGroups() {
         return (int) groups.values().stream().filter(ConsumerGroup::isMixed).count();
     }
 
-    /** Client ids that two living connections use. */
+    /** The number of client ids that two live connections use. */
     public int duplicates() {
-        return namesakes.count();
+        return duplicateIds.count();
     }
 
     /** Refuses consuming on a client's connection, unless another client consumes over it. Its producers and heartbeat still work. */
-    void refuse(Connection connection, String why) {
+    void refuse(Connection connection, String reason) {
         synchronized (lock) {
-            List<Session> here = sessions.on(connection.id());
-            if (connection.isOpen() && here.stream().allMatch(session -> session.members.isEmpty())) {
-                here.forEach(this::renew);
-                refusals.add(connection.id(), why);
+            List<Session> onConnection = sessions.on(connection.id());
+            if (connection.isOpen() && onConnection.stream().allMatch(session -> session.members.isEmpty())) {
+                onConnection.forEach(this::renew);
+                refusals.add(connection.id(), reason);
             }
         }
     }
 
     /**
-     * Lets pass what comes over a connection whose client was not refused. Cheap: each pull asks.
+     * Checks that the connection's client was not rejected. Cheap, because every pull calls it.
      *
-     * @throws RequestFailed with the remark of the refusal
+     * @throws RequestFailed with the remark of the rejection
      */
     public void checkNotRefused(long connectionId) {
         refusals.check(connectionId);
     }
 
-    /** Whether all members of a group must subscribe alike. */
-    boolean mustSubscribeAlike() {
+    /** Whether all members of a group must have the same subscriptions. */
+    boolean requiresSameSubscriptions() {
         return settings.refuseDifferences();
     }
 
-    /** Whose an id is that is used over a connection, where ids are not shared; null when it is nobody else's. */
+    /** Returns the other connection that owns a client id; null if there is none or duplicate ids are allowed. */
     @Nullable
     Connection holderOf(String clientId, long connectionId) {
-        return settings.refuseDuplicates() ? namesakes.find(clientId, connectionId) : null;
+        return settings.refuseDuplicates() ? duplicateIds.find(clientId, connectionId) : null;
     }
 
-    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    /** Makes the registry part of a broker's memory budget. Not part of the public API. */
     public void limitBy(MemoryAccount account) {
-        remembered.limitBy(account);
+        quota.limitBy(account);
     }
 }

@@ -21,58 +21,58 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a group at one moment. Immutable: each change gives another one. */
+/** A snapshot of a group's members. Immutable: each change creates a new instance. */
 public final class ConsumerGroup {
-    private static final int MOST_SENTENCES = 10;
+    private static final int MAX_SENTENCES = 10;
 
     private final String name;
     private final Map<MemberKey, Member> members;
-    private final LongAdder passedOver;
+    private final LongAdder skipped;
     private final boolean mixed;
 
-    /** Selections of members that differ, made once. */
-    private final Map<Wish, PullGroups.Subscribed> counted = new ConcurrentHashMap<>(0);
+    /** Caches the selections, which count skipped messages, of members whose subscriptions differ. */
+    private final Map<MemberTopic, PullGroups.Subscribed> countingSelections = new ConcurrentHashMap<>(0);
 
-    /** What any member wants, by topic: shared by those selections, as it is as long as all of them together. */
-    private final Map<String, PullGroups.Subscribed> wanted = new ConcurrentHashMap<>(0);
+    /** The union of the members' subscriptions, by topic. The cached selections share it because it is large. */
+    private final Map<String, PullGroups.Subscribed> unions = new ConcurrentHashMap<>(0);
 
-    /** Encoded once, however many members ask for it. */
+    /** Encoded once, however many members request it. */
     private volatile @Nullable ByteBuffer idList;
 
-    /** One without members. */
+    /** Creates a group without members. */
     ConsumerGroup(String name) {
         this(name, Map.of(), new LongAdder(), false);
     }
 
-    private ConsumerGroup(String name, Map<MemberKey, Member> members, LongAdder passedOver, boolean mixed) {
+    private ConsumerGroup(String name, Map<MemberKey, Member> members, LongAdder skipped, boolean mixed) {
         this.name = name;
         this.members = members;
-        this.passedOver = passedOver;
+        this.skipped = skipped;
         this.mixed = mixed;
     }
 
     /** A client on a connection. */
     record MemberKey(long connectionId, String clientId) {}
 
-    private record Wish(Member member, String topic) {}
+    private record MemberTopic(Member member, String topic) {}
 
     public String name() {
         return name;
     }
 
-    /** In the order of their coming. */
+    /** The members, in the order in which they joined. */
     public Collection<Member> members() {
         return members.values();
     }
 
-    /** Their client ids, each once: one that is there twice must not count for two. */
+    /** The distinct client ids of the members. An id that is connected twice must not count as two members. */
     public Set<String> clientIds() {
         Set<String> ids = new TreeSet<>();
         members.values().forEach(member -> ids.add(member.clientId()));
         return ids;
     }
 
-    /** The body that answers GET_CONSUMER_LIST_BY_GROUP. */
+    /** The response body of GET_CONSUMER_LIST_BY_GROUP. */
     ByteBuffer idList() {
         ByteBuffer known = idList;
         if (known == null) {
@@ -83,7 +83,7 @@ public final class ConsumerGroup {
         return known.duplicate();
     }
 
-    /** The member with an id; null when there is none. */
+    /** Returns the member with a client id, or null. */
     public @Nullable Member named(String clientId) {
         for (Member member : members.values()) {
             if (member.clientId().equals(clientId)) {
@@ -93,7 +93,7 @@ public final class ConsumerGroup {
         return null;
     }
 
-    /** What its members subscribe together, by topic; of each topic the newest. */
+    /** The subscriptions of all members, by topic. The newest version wins for each topic. */
     public SortedMap<String, Subscription> subscriptions() {
         SortedMap<String, Subscription> all = new TreeMap<>();
         members.values()
@@ -104,8 +104,8 @@ public final class ConsumerGroup {
     }
 
     /**
-     * What differs between its members' subscriptions: what has come of it, and a sentence for each of the first ten that are
-     * not as the first member; empty for none.
+     * Describes how the members' subscriptions differ: the number of skipped messages, and one sentence for each of the
+     * first ten members that differ from the first member. Empty if all are the same.
      */
     public List<String> differences() {
         if (!mixed) {
@@ -123,7 +123,7 @@ public final class ConsumerGroup {
             }
             if (first == null) {
                 first = member;
-            } else if (!member.subscribesAs(first) && sentences.size() <= MOST_SENTENCES) {
+            } else if (!member.subscribesAs(first) && sentences.size() <= MAX_SENTENCES) {
                 sentences.add(member.differenceFrom(first));
             }
         }
@@ -149,19 +149,20 @@ public final class ConsumerGroup {
     }
 
     /**
-     * What a member wants of a topic, as its pulls select. When others want something else, what they miss by it is counted: a
-     * queue has one owner, and what he passes over nobody gets.
+     * Returns the selection that filters a member's pulls from a topic. It counts the skipped messages that other
+     * members subscribe to: a queue has one owner, so no member receives them.
      */
     public PullGroups.Subscribed subscribed(Member member, String topic) {
         PullGroups.Subscribed own = member.subscribed(topic);
         return !mixed || !own.known() || own.broadcasting() || own.tags().isAll()
                 ? own
-                : counted.computeIfAbsent(new Wish(member, topic), wish -> counting(own, topic));
+                : countingSelections.computeIfAbsent(
+                        new MemberTopic(member, topic), memberTopic -> counting(own, topic));
     }
 
     /** The union of the members' subscriptions to a topic, or the newest if that is SQL92; null when no member has one. */
     public PullGroups.@Nullable Subscribed subscribedByAny(String topic) {
-        PullGroups.Subscribed cached = wanted.get(topic);
+        PullGroups.Subscribed cached = unions.get(topic);
         if (cached != null) {
             return cached;
         }
@@ -173,7 +174,7 @@ public final class ConsumerGroup {
             return null;
         }
         PullGroups.Subscribed newest = Collections.max(all, Comparator.comparingLong(PullGroups.Subscribed::version));
-        return wanted.computeIfAbsent(
+        return unions.computeIfAbsent(
                 topic,
                 same -> new PullGroups.Subscribed(
                         true,
@@ -190,18 +191,23 @@ public final class ConsumerGroup {
     private PullGroups.Subscribed counting(PullGroups.Subscribed own, String topic) {
         TagSelection any =
                 Objects.requireNonNullElse(subscribedByAny(topic), own).tags();
-        TagSelection tags = own.tags().beside(any, passedOver::increment);
+        TagSelection tags = own.tags().beside(any, skipped::increment);
         return new PullGroups.Subscribed(true, false, own.sharing(), own.version(), tags);
     }
 
-    /** Messages that the owner of their queue passed over though another member wants them, since the group has members. */
+    /**
+     * The number of messages that their queue's owner skipped although another member subscribes to them, counted since
+     * the group has had members.
+     */
     public long passedOver() {
-        return passedOver.sum();
+        return skipped.sum();
     }
 
-    /** The first that has said its subscriptions and is not the one of a key; null when there is none. */
+    /**
+     * Returns the first member, other than the given one, that has reported its subscriptions; null if there is none.
+     */
     @Nullable
-    Member firstBeside(MemberKey key) {
+    Member firstOtherThan(MemberKey key) {
         for (Map.Entry<MemberKey, Member> entry : members.entrySet()) {
             if (entry.getValue().complete() && !entry.getKey().equals(key)) {
                 return entry.getValue();
@@ -213,17 +219,17 @@ public final class ConsumerGroup {
     ConsumerGroup with(MemberKey key, Member member) {
         Map<MemberKey, Member> changed = new LinkedHashMap<>(members);
         changed.put(key, member);
-        // Where all are alike, one of them speaks for the others: a thousand who join are not compared with each other.
-        Member other = firstBeside(key);
+        // If all members agree, comparing with one is enough. This avoids pairwise comparisons when many join.
+        Member other = firstOtherThan(key);
         boolean differs =
                 mixed ? differ(changed.values()) : other != null && member.complete() && !member.subscribesAs(other);
-        return new ConsumerGroup(name, changed, passedOver, differs);
+        return new ConsumerGroup(name, changed, skipped, differs);
     }
 
     ConsumerGroup without(MemberKey key) {
         Map<MemberKey, Member> changed = new LinkedHashMap<>(members);
         changed.remove(key);
-        return new ConsumerGroup(name, changed, passedOver, mixed && differ(changed.values()));
+        return new ConsumerGroup(name, changed, skipped, mixed && differ(changed.values()));
     }
 
     boolean isEmpty() {

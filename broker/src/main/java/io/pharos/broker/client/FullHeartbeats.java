@@ -6,44 +6,44 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What clients said when they left nothing out. Those of the second version leave their subscriptions out over a new connection
- * too, when all else that was known of them has ended with the old one, and say them again up to 30 s later. The longest unsaid
- * are forgotten first when they become too many. Thread-safe.
+ * Caches the last full heartbeat of each client. Clients with heartbeat V2 omit their subscriptions even on a new
+ * connection, when their state was dropped with the old one, and send them again up to 30 s later. When the cache is
+ * full, the least recently updated entries are evicted. Thread-safe.
  */
 final class FullHeartbeats {
-    private static final long MOST_BYTES = 16L << 20;
+    private static final long MAX_BYTES = 16L << 20;
 
-    /** By client id, the last heard at the end. */
-    private final Map<String, HeartBeatBody> beats = new LinkedHashMap<>();
+    /** By client id, with the most recent last. */
+    private final Map<String, HeartBeatBody> heartbeats = new LinkedHashMap<>();
 
     private long bytes;
 
-    /** A client was heard and let in. */
-    synchronized void note(HeartBeatBody beat) {
-        if (beat.fingerprint() == 0 || beat.leavesSubscriptionsOut()) {
+    /** Records the heartbeat of an admitted client. */
+    synchronized void record(HeartBeatBody heartbeat) {
+        if (heartbeat.fingerprint() == 0 || heartbeat.leavesSubscriptionsOut()) {
             return;
         }
-        HeartBeatBody before = beats.remove(beat.clientId());
-        beats.put(beat.clientId(), beat);
-        bytes += Remembered.sizeOf(beat) - (before == null ? 0 : Remembered.sizeOf(before));
-        for (Iterator<HeartBeatBody> oldest = beats.values().iterator(); bytes > MOST_BYTES; oldest.remove()) {
-            bytes -= Remembered.sizeOf(oldest.next());
+        HeartBeatBody before = heartbeats.remove(heartbeat.clientId());
+        heartbeats.put(heartbeat.clientId(), heartbeat);
+        bytes += HeartbeatQuota.sizeOf(heartbeat) - (before == null ? 0 : HeartbeatQuota.sizeOf(before));
+        for (Iterator<HeartBeatBody> oldest = heartbeats.values().iterator(); bytes > MAX_BYTES; oldest.remove()) {
+            bytes -= HeartbeatQuota.sizeOf(oldest.next());
         }
     }
 
     /**
-     * The first heartbeat over a connection with what it leaves out, or as it is when that is not known. The versions of the
-     * subscriptions may be newer by now, which no fingerprint tells: the result has none, so that the client is asked to say
-     * all again.
+     * Fills in the subscriptions that the first heartbeat on a connection omits, or returns it unchanged if they are
+     * unknown. The subscription versions may be newer by now, which a fingerprint does not reveal. The result therefore
+     * has no fingerprint, so that the client is asked for a full heartbeat.
      */
-    synchronized HeartBeatBody complete(HeartBeatBody beat) {
-        HeartBeatBody full = beat.leavesSubscriptionsOut() ? beats.get(beat.clientId()) : null;
+    synchronized HeartBeatBody complete(HeartBeatBody heartbeat) {
+        HeartBeatBody full = heartbeat.leavesSubscriptionsOut() ? heartbeats.get(heartbeat.clientId()) : null;
         return full != null
-                        && full.fingerprint() == beat.fingerprint()
+                        && full.fingerprint() == heartbeat.fingerprint()
                         && full.consumerGroups()
                                 .keySet()
-                                .equals(beat.consumerGroups().keySet())
-                ? new HeartBeatBody(beat.clientId(), beat.producerGroups(), full.consumerGroups(), 0, false)
-                : beat;
+                                .equals(heartbeat.consumerGroups().keySet())
+                ? new HeartBeatBody(heartbeat.clientId(), heartbeat.producerGroups(), full.consumerGroups(), 0, false)
+                : heartbeat;
     }
 }

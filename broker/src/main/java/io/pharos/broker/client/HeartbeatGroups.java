@@ -4,21 +4,21 @@ import io.pharos.protocol.broker.Membership;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 
-/** What a heartbeat needs of the groups that it names. Thread-safe, never blocks. */
+/** The group operations that a heartbeat needs. Thread-safe; never blocks. */
 public interface HeartbeatGroups {
 
     /**
-     * Whether clients may consume in a group: it is there, or may be created.
+     * Whether clients may consume in a group, because it exists or may be created.
      *
-     * @throws io.pharos.protocol.frame.RequestFailed with code 26 for a name that is none
+     * @throws io.pharos.protocol.frame.RequestFailed with code 26 for an invalid name
      */
     boolean isAllowed(String group);
 
     /**
-     * Creates those groups that are not there, and the topics of their retries.
+     * Creates the missing groups and their retry topics.
      *
-     * @param host that they come from; one cannot use up what there is for all
-     * @return complete when nothing was missing, else when all is on the disk
+     * @param host the clients' host, so that one host cannot use up the whole quota
+     * @return a stage that is already complete if nothing was missing, and otherwise completes when all is on disk
      */
     CompletionStage<?> create(Collection<Membership> consumers, String host);
 }

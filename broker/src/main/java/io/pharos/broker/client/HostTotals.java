@@ -4,29 +4,28 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How much clients have of something, by their host: one host cannot use up what there is for all. Not thread-safe. */
+/** Counts the use of a resource by client host, so that one host cannot use up the whole quota. Not thread-safe. */
 final class HostTotals {
-    private final long mostOfAHost;
-    private final long most;
+    private final long maxPerHost;
+    private final long maxTotal;
     private final Map<String, Long> byHost = new HashMap<>();
     private final AtomicLong total = new AtomicLong();
 
-    /** Nobody has anything yet. */
-    HostTotals(long mostOfAHost, long most) {
-        this.mostOfAHost = mostOfAHost;
-        this.most = most;
+    HostTotals(long maxPerHost, long maxTotal) {
+        this.maxPerHost = maxPerHost;
+        this.maxTotal = maxTotal;
     }
 
-    /** Whether a host may have so much more. */
-    boolean hasRoomFor(String host, long more) {
-        return more <= Math.min(mostOfAHost - of(host), most - total.get());
+    /** Whether a host may use the given additional amount. */
+    boolean hasRoomFor(String host, long amount) {
+        return amount <= Math.min(maxPerHost - of(host), maxTotal - total.get());
     }
 
-    /** A host has more now, or less. */
-    void change(String host, long by) {
-        if (by != 0) {
-            total.addAndGet(by);
-            byHost.merge(host, by, (before, change) -> before + change == 0 ? null : (Long) (before + change));
+    /** Adds a positive or negative amount to a host's use. */
+    void change(String host, long delta) {
+        if (delta != 0) {
+            total.addAndGet(delta);
+            byHost.merge(host, delta, (before, change) -> before + change == 0 ? null : (Long) (before + change));
         }
     }
 
@@ -34,12 +33,12 @@ final class HostTotals {
         return byHost.getOrDefault(host, 0L);
     }
 
-    long mostOfAHost() {
-        return mostOfAHost;
+    long maxPerHost() {
+        return maxPerHost;
     }
 
-    long most() {
-        return most;
+    long maxTotal() {
+        return maxTotal;
     }
 
     long total() {

@@ -2,14 +2,14 @@ package io.pharos.broker.client;
 
 /** Why a member left its group. */
 public enum Leaving {
-    /** It said so. */
+    /** The client unregistered. */
     UNREGISTERED,
-    /** Its connection ended. */
+    /** The client's connection closed. */
     DISCONNECTED,
-    /** Its heartbeats name the group no more. */
+    /** The client's heartbeats no longer list the group. */
     DROPPED,
-    /** It has sent no heartbeat for too long. */
+    /** The client has sent no heartbeat for too long. */
     EXPIRED,
-    /** It was asked for a sign of life and gave none. */
+    /** The client did not respond to a liveness probe. */
     SILENT
 }

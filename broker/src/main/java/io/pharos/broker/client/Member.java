@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One client in one consumer group, over one connection. Immutable. */
 public final class Member {
-    private static final int MOST_TOPICS = 3;
+    private static final int MAX_TOPICS = 3;
 
     private final Connection connection;
     private final String clientId;
@@ -29,19 +29,19 @@ public final class Member {
     private final int fingerprint;
     private final long subscribedMillis;
 
-    /** Made once for each change of the subscriptions, so that no pull has to. */
+    /** Built once per subscription change, so that pulls need not parse anything. */
     private final Map<String, Subscribed> selections;
 
-    private final Subscribed nothing;
+    private final Subscribed notSubscribed;
 
     /**
-     * A client in a group.
+     * Creates a member.
      *
-     * @param session what ends this one ends the membership
-     * @param membership what it said of itself last, its own subscriptions among it
-     * @param complete whether the subscriptions were ever said in full
-     * @param fingerprint of the subscriptions; 0 when it sends none
-     * @param subscribedMillis since when it has had these subscriptions
+     * @param session the client's session; the membership ends with it
+     * @param membership the client's latest report, including its own subscriptions
+     * @param complete whether the client has ever sent its full subscriptions
+     * @param fingerprint the fingerprint of the subscriptions; 0 if the client sends none
+     * @param subscribedMillis since when the client has had these subscriptions
      */
     Member(Session session, Membership membership, boolean complete, int fingerprint, long subscribedMillis) {
         this.subscribedMillis = subscribedMillis;
@@ -52,27 +52,28 @@ public final class Member {
         this.membership = membership;
         this.complete = complete;
         this.fingerprint = fingerprint;
-        nothing = new Subscribed(false, isBroadcasting(), isSharing(membership), 0, TagSelection.ALL);
+        notSubscribed = new Subscribed(false, isBroadcasting(), isSharing(membership), 0, TagSelection.ALL);
         selections = selections(membership);
     }
 
-    /** The member as a heartbeat leaves it. {@code before} is null if it joins. */
-    static Member after(@Nullable Member before, Session session, Membership said, HeartBeatBody beat, long nowMillis) {
-        boolean isShort = beat.leavesSubscriptionsOut();
+    /** Returns the member's state after a heartbeat. {@code before} is null for a new member. */
+    static Member after(
+            @Nullable Member before, Session session, Membership reported, HeartBeatBody heartbeat, long nowMillis) {
+        boolean isShort = heartbeat.leavesSubscriptionsOut();
         if (before != null && isShort) {
             return new Member(
                     session,
-                    said.with(before.membership.subscriptions()),
+                    reported.with(before.membership.subscriptions()),
                     before.complete,
                     before.fingerprint,
                     before.subscribedMillis);
         }
         // Apache RocketMQ's clients give a subscription a new version at each rebalance, which changes no filter.
-        long since = before != null && before.selectsAs(said) ? before.subscribedMillis : nowMillis;
-        return new Member(session, said, !isShort, isShort ? 0 : beat.fingerprint(), since);
+        long since = before != null && before.selectsAs(reported) ? before.subscribedMillis : nowMillis;
+        return new Member(session, reported, !isShort, isShort ? 0 : heartbeat.fingerprint(), since);
     }
 
-    /** What a member wants, by topic. */
+    /** Builds a member's selections, by topic. */
     static Map<String, Subscribed> selections(Membership membership) {
         boolean broadcasting = membership.isBroadcasting();
         boolean sharing = isSharing(membership);
@@ -90,7 +91,9 @@ public final class Member {
         return !membership.isBroadcasting() && membership.isPushed();
     }
 
-    /** By the hashes that it sent, as the original selects; by the expression when it sent none. */
+    /**
+     * Selects by the tag hashes that the client sent, as Apache RocketMQ does, or by the expression if it sent none.
+     */
     private static TagSelection tagsOf(Subscription subscription) {
         if (!subscription.isByTags()) {
             return TagSelection.ofSql(subscription.expression());
@@ -103,32 +106,32 @@ public final class Member {
                         .toArray());
     }
 
-    /** The one that it belongs to. */
+    /** The connection that the membership belongs to. */
     public Connection connection() {
         return connection;
     }
 
-    /** As it names itself. */
+    /** The id that the client reports. */
     public String clientId() {
         return clientId;
     }
 
-    /** Null when not known. */
+    /** The client's language; null if unknown. */
     public @Nullable Language language() {
         return language;
     }
 
-    /** Ordinal of its release. */
+    /** The ordinal of the client's release. */
     public int version() {
         return version;
     }
 
-    /** What it said of itself last. */
+    /** The membership that the client reported last. */
     public Membership membership() {
         return membership;
     }
 
-    /** Whether its subscriptions were ever said in full. */
+    /** Whether the client has ever sent its full subscriptions. */
     public boolean complete() {
         return complete;
     }
@@ -142,27 +145,27 @@ public final class Member {
         return fingerprint;
     }
 
-    /** Its own subscriptions, by topic; what others of the group subscribe changes nothing. */
+    /** The member's own subscriptions, by topic. Those of other members do not affect them. */
     public Map<String, Subscription> subscriptions() {
         return membership.subscriptions();
     }
 
-    /** What it wants of a topic. Cheap: nothing is parsed. */
+    /** Returns the member's subscription to a topic. Cheap: nothing is parsed. */
     public Subscribed subscribed(String topic) {
-        return selections.getOrDefault(topic, nothing);
+        return selections.getOrDefault(topic, notSubscribed);
     }
 
     boolean isBroadcasting() {
         return membership.isBroadcasting();
     }
 
-    /** Whether a heartbeat says of this membership what is known, in full or by leaving it out. */
-    boolean isAs(Membership said, HeartBeatBody beat) {
+    /** Whether a full or abbreviated heartbeat leaves this membership unchanged. */
+    boolean matches(Membership reported, HeartBeatBody heartbeat) {
         return complete
-                && fingerprint == beat.fingerprint()
-                && (beat.leavesSubscriptionsOut()
-                        ? membership.equals(said.with(membership.subscriptions()))
-                        : membership.equals(said));
+                && fingerprint == heartbeat.fingerprint()
+                && (heartbeat.leavesSubscriptionsOut()
+                        ? membership.equals(reported.with(membership.subscriptions()))
+                        : membership.equals(reported));
     }
 
     /** Whether both have the same topics with the same expressions, apart from retry topics, which clients add. */
@@ -170,7 +173,7 @@ public final class Member {
         return isCoveredBy(other) && other.isCoveredBy(this);
     }
 
-    /** Whether it has each subscription of a membership already. */
+    /** Whether this member already has every subscription of a membership. */
     private boolean selectsAs(Membership other) {
         return other.subscriptions().values().stream().allMatch(theirs -> {
             Subscription mine = subscriptions().get(theirs.topic());
@@ -188,19 +191,19 @@ public final class Member {
         return topic.startsWith(Names.RETRY) || (mine != null && theirs != null && mine.selectsAs(theirs));
     }
 
-    /** A sentence that names the topics on which two members differ, the first three of them. */
+    /** Describes the first three topics on which two members differ, in one sentence. */
     String differenceFrom(Member other) {
         Set<String> topics = new TreeSet<>(subscriptions().keySet());
         topics.addAll(other.subscriptions().keySet());
         topics.removeIf(topic -> agreesOn(topic, other));
         String named = topics.stream()
-                .limit(MOST_TOPICS)
+                .limit(MAX_TOPICS)
                 .map(topic -> "topic[" + Quoted.bounded(topic) + "] as " + expression(topic) + " against "
                         + other.expression(topic))
                 .collect(Collectors.joining(", "));
         return "client[" + Quoted.bounded(clientId) + "] subscribes differently from client["
                 + Quoted.bounded(other.clientId) + "]: " + named
-                + (topics.size() > MOST_TOPICS ? " and " + (topics.size() - MOST_TOPICS) + " more topics" : "");
+                + (topics.size() > MAX_TOPICS ? " and " + (topics.size() - MAX_TOPICS) + " more topics" : "");
     }
 
     private String expression(String topic) {

@@ -27,28 +27,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who was there when the broker ended, so that a restart does not look like the end of all consumers. Losing it costs what a
- * restart costs without it, and so does leaving members out that say too much. Blocks on the disk. Thread-safe.
+ * Persists the group members, so that a broker restart does not look like the loss of all consumers. If the file is
+ * lost, or omits a member whose subscriptions are too large, the cost is that of a restart without the file. Blocks on
+ * disk I/O. Thread-safe.
  *
- * <pre>
- * wall clock, milliseconds                              first line
- * heartbeat in JSON, one group TAB topic TAB queue ...  a line for each member
- * </pre>
+ * <p>The first line is the wall-clock time in milliseconds. Each further line is one member: a heartbeat in JSON with
+ * one group, then {@code TAB topic TAB queue} for each of its queues.
  */
 public final class MembersFile {
     private static final Logger LOG = LoggerFactory.getLogger(MembersFile.class);
 
-    /** After a longer stop the consumers have shared out the queues without this broker. */
-    private static final Duration VALID = Duration.ofMinutes(5);
+    /** After a longer downtime, the consumers have rebalanced without this broker. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
-    /** How old a note may be that still holds. */
-    private static final Duration FRESH = Duration.ofMinutes(1);
+    /** The age at which the file is rewritten even if the members are unchanged. */
+    private static final Duration REFRESH_PERIOD = Duration.ofMinutes(1);
 
-    /** What clients say may take up a third of the heap, and three times as much in JSON. */
-    private static final int MOST_BYTES = 8 << 20;
+    /** Heartbeat data may use a third of the heap, and is three times as large in JSON. */
+    private static final int MAX_BYTES = 8 << 20;
 
-    /** On the heap; a consumer of 300 topics has less. */
-    private static final int MOST_BYTES_OF_A_MEMBER = 256 << 10;
+    /** Measured on the heap. A consumer of 300 topics needs less. */
+    private static final int MAX_BYTES_PER_MEMBER = 256 << 10;
 
     private static final byte[] NO_LINE = {};
 
@@ -56,29 +55,29 @@ public final class MembersFile {
     private final Clock clock;
 
     // Guarded by this.
-    private List<Away> noted = List.of();
-    private long notedNanos;
+    private List<Away> saved = List.of();
+    private long savedNanos;
     private boolean isLast;
     private boolean isAnyLeftOut;
 
-    /** Reads and writes nothing yet. */
+    /** Does not access the file yet. */
     public MembersFile(Path path, FileOps files, Clock clock) {
         file = GenerationalFile.sealed(path, 2, files);
         this.clock = clock;
     }
 
-    /** Notes who is there, when that has changed or the last note is old: after a crash nobody else can say it. */
+    /** Persists the members if they have changed or the file is old. After a crash, the file is the only record. */
     public synchronized void note(Supplier<List<Away>> members) {
         if (isLast) {
             return;
         }
         List<Away> now = members.get();
-        if (!now.equals(noted) || clock.monotonicNanos() - notedNanos >= FRESH.toNanos()) {
+        if (!now.equals(saved) || clock.monotonicNanos() - savedNanos >= REFRESH_PERIOD.toNanos()) {
             save(now);
         }
     }
 
-    /** Notes who is there for the last time: whoever leaves from now on does so because the broker stops. */
+    /** Persists the members for the last time. Members that leave later do so because the broker stops. */
     public synchronized void noteLast(List<Away> members) {
         isLast = true;
         save(members);
@@ -88,8 +87,8 @@ public final class MembersFile {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         text.writeBytes(Long.toString(clock.wallMillis()).getBytes(UTF_8));
         int leftOut = 0;
-        for (Away away : members) {
-            byte[] line = text.size() < MOST_BYTES ? line(away) : NO_LINE;
+        for (Away member : members) {
+            byte[] line = text.size() < MAX_BYTES ? line(member) : NO_LINE;
             text.writeBytes(line);
             leftOut += line.length == 0 ? 1 : 0;
         }
@@ -101,8 +100,8 @@ public final class MembersFile {
         isAnyLeftOut = leftOut > 0;
         try {
             file.write(text.toByteArray());
-            noted = members;
-            notedNanos = clock.monotonicNanos();
+            saved = members;
+            savedNanos = clock.monotonicNanos();
         } catch (IOException failure) {
             LOG.warn(
                     "persisting consumers for the next startup failed file=[{}] reason=[{}]",
@@ -111,22 +110,25 @@ public final class MembersFile {
         }
     }
 
-    /** The line of a member, from the end of the one before it on; nothing for one that says too much. */
-    private static byte[] line(Away away) {
-        Membership membership = away.membership();
-        HeartBeatBody beat = new HeartBeatBody(
-                away.clientId(), new TreeSet<>(), new TreeMap<>(Map.of(membership.group(), membership)), 0, false);
-        if (Remembered.sizeOf(beat) > MOST_BYTES_OF_A_MEMBER) {
+    /** Encodes a member's line with a leading line break. Returns no bytes if the member is too large. */
+    private static byte[] line(Away member) {
+        Membership membership = member.membership();
+        HeartBeatBody heartbeat = new HeartBeatBody(
+                member.clientId(), new TreeSet<>(), new TreeMap<>(Map.of(membership.group(), membership)), 0, false);
+        if (HeartbeatQuota.sizeOf(heartbeat) > MAX_BYTES_PER_MEMBER) {
             return NO_LINE;
         }
-        StringBuilder line = new StringBuilder("\n").append(new String(beat.encode(), UTF_8));
-        away.queues()
+        StringBuilder line = new StringBuilder("\n").append(new String(heartbeat.encode(), UTF_8));
+        member.queues()
                 .forEach(queue ->
                         line.append('\t').append(queue.topic()).append('\t').append(queue.queueId()));
         return line.toString().getBytes(UTF_8);
     }
 
-    /** Who was there a moment ago; empty after a longer stop, and when nobody knows. */
+    /**
+     * Loads the members of the previous run. Returns none after a long downtime, or if the file is missing or
+     * unreadable.
+     */
     public List<Away> load() {
         try {
             Optional<byte[]> content = file.load().content();
@@ -142,7 +144,7 @@ public final class MembersFile {
 
     private List<Away> read(String[] lines) {
         long age = clock.wallMillis() - Long.parseLong(lines[0]);
-        if (age < 0 || age > VALID.toMillis()) {
+        if (age < 0 || age > MAX_AGE.toMillis()) {
             return List.of();
         }
         List<Away> members = new ArrayList<>();
@@ -152,10 +154,11 @@ public final class MembersFile {
             for (int at = 1; at + 1 < parts.length; at += 2) {
                 queues.add(new QueueName(parts[at], Integer.parseInt(parts[at + 1])));
             }
-            HeartBeatBody beat = HeartBeatBody.decode(ByteBuffer.wrap(parts[0].getBytes(UTF_8)));
-            beat.consumerGroups()
+            HeartBeatBody heartbeat = HeartBeatBody.decode(ByteBuffer.wrap(parts[0].getBytes(UTF_8)));
+            heartbeat
+                    .consumerGroups()
                     .values()
-                    .forEach(membership -> members.add(new Away(beat.clientId(), membership, queues)));
+                    .forEach(membership -> members.add(new Away(heartbeat.clientId(), membership, queues)));
         }
         return members;
     }

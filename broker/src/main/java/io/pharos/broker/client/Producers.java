@@ -12,36 +12,36 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Who produces in which group. Thread-safe. */
+/** The connected producers, by group. Thread-safe. */
 final class Producers {
     private final Map<String, Set<Session>> groups = new TreeMap<>();
 
-    /** A client produces in these groups and in no others. */
-    synchronized void set(Session session, Set<String> named) {
+    /** Replaces the set of a client's producer groups. */
+    synchronized void set(Session session, Set<String> producerGroups) {
         for (String group : session.producers) {
-            if (!named.contains(group)) {
+            if (!producerGroups.contains(group)) {
                 Set<Session> all = groups.get(group);
                 if (all != null && all.remove(session) && all.isEmpty()) {
                     groups.remove(group);
                 }
             }
         }
-        for (String group : named) {
+        for (String group : producerGroups) {
             if (!session.producers.contains(group)) {
                 groups.computeIfAbsent(group, name -> new LinkedHashSet<>(2)).add(session);
             }
         }
-        session.producers = named;
+        session.producers = producerGroups;
     }
 
-    /** A client produces in a group no more. */
+    /** Removes a client from a producer group. */
     synchronized void remove(Session session, String group) {
         Set<String> rest = new TreeSet<>(session.producers);
         rest.remove(group);
         set(session, rest);
     }
 
-    /** An open connection of a group, taken in turn; null if it has none. */
+    /** Returns an open connection of a group, in round-robin order; null if there is none. */
     synchronized @Nullable Connection next(String group, Predicate<Connection> eligible) {
         Set<Session> sessions = groups.getOrDefault(group, Set.of());
         Session first = sessions.stream()
@@ -58,28 +58,28 @@ final class Producers {
 
     synchronized List<GetAllProducerInfo.Producer> of(String group) {
         return groups.getOrDefault(group, Set.of()).stream()
-                .map(Producers::shown)
+                .map(Producers::describe)
                 .toList();
     }
 
     synchronized SortedMap<String, List<GetAllProducerInfo.Producer>> all() {
         SortedMap<String, List<GetAllProducerInfo.Producer>> all = new TreeMap<>();
         groups.forEach((group, sessions) ->
-                all.put(group, sessions.stream().map(Producers::listed).toList()));
+                all.put(group, sessions.stream().map(Producers::describeForList).toList()));
         return all;
     }
 
-    private static GetAllProducerInfo.Producer shown(Session session) {
+    private static GetAllProducerInfo.Producer describe(Session session) {
         return producer(session, session.connection.peer());
     }
 
-    /** In the list of all, addresses have a slash before them. */
-    private static GetAllProducerInfo.Producer listed(Session session) {
+    /** In the list of all producers, addresses have a leading slash. */
+    private static GetAllProducerInfo.Producer describeForList(Session session) {
         return producer(session, "/" + session.connection.peer());
     }
 
     private static GetAllProducerInfo.Producer producer(Session session, String address) {
         return new GetAllProducerInfo.Producer(
-                session.clientId, address, String.valueOf(session.language), session.version, session.beatMillis);
+                session.clientId, address, String.valueOf(session.language), session.version, session.heartbeatMillis);
     }
 }

@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
  * of them to one host. Thread-safe. Source: Apache RocketMQ's {@code RebalanceLockManager}.
  */
 public final class QueueLocks {
-    private static final Duration LIFE = Duration.ofSeconds(60);
+    private static final Duration LIFETIME = Duration.ofSeconds(60);
 
     /** Clients trust a lock for 30 s after its renewal; the rest covers the response and the message being consumed. */
-    private static final Duration ORPHAN_LIFE = Duration.ofSeconds(35);
+    private static final Duration ORPHAN_LIFETIME = Duration.ofSeconds(35);
 
     private static final long NO_CONNECTION = -1;
 
-    private static final int MOST = 250_000;
-    private static final int MOST_OF_A_HOST = MOST / 2;
+    private static final int MAX_LOCKS = 250_000;
+    private static final int MAX_LOCKS_PER_HOST = MAX_LOCKS / 2;
 
     private final Clock clock;
     private final Function<String, @Nullable TopicConfig> topics;
@@ -49,28 +49,28 @@ public final class QueueLocks {
     /** How many locks a connection has, by group. */
     private final Map<Long, Map<String, Integer>> byConnection = new HashMap<>();
 
-    private final HostTotals hosts = new HostTotals(MOST_OF_A_HOST, MOST);
+    private final HostTotals hosts = new HostTotals(MAX_LOCKS_PER_HOST, MAX_LOCKS);
     private volatile MemoryAccount memory = MemoryAccount.unlimited();
 
     /** Groups that may have orphaned locks. */
     private final Set<String> orphanGroups = new HashSet<>();
 
     private final boolean releaseOnDisconnect;
-    private long forgottenNanos;
+    private long lastSweepNanos;
     /** Set while this broker is the master of a group with failover. */
     private @Nullable LockOwners log;
 
     /**
-     * Has given no lock yet.
+     * Creates an empty lock table.
      *
-     * @param topics gives a topic, null when there is none: only queues that are here can be locked
+     * @param topics returns a topic, or null if it does not exist; only this broker's queues can be locked
      */
     public QueueLocks(Clock clock, Function<String, @Nullable TopicConfig> topics) {
         this(clock, topics, false);
     }
 
     /**
-     * The same with a choice about lost consumers.
+     * Creates an empty lock table with a policy for lost consumers.
      *
      * @param releaseOnDisconnect whether their locks end at once, at the risk of two consumers on one queue
      */
@@ -78,49 +78,49 @@ public final class QueueLocks {
         this.releaseOnDisconnect = releaseOnDisconnect;
         this.clock = clock;
         this.topics = topics;
-        forgottenNanos = clock.monotonicNanos();
+        lastSweepNanos = clock.monotonicNanos();
     }
 
     private record Holder(String clientId, long connectionId, String host, long nanos, boolean orphaned) {}
 
     /**
-     * Locks what is free, and renews what the client has already; gives the queues that are its own now.
+     * Locks the requested queues that are free, and renews the client's own locks. Returns the queues granted.
      *
-     * @throws RequestFailed when it gets none because its host has too many
+     * @throws RequestFailed if none is granted because the client's host has too many locks
      */
-    public synchronized SortedSet<MessageQueue> lock(LockQueues wish, Connection connection) {
-        Map<QueueName, Holder> locks = groups.computeIfAbsent(wish.group(), group -> new HashMap<>());
+    public synchronized SortedSet<MessageQueue> lock(LockQueues request, Connection connection) {
+        Map<QueueName, Holder> locks = groups.computeIfAbsent(request.group(), group -> new HashMap<>());
         long now = clock.monotonicNanos();
-        Holder next = new Holder(wish.clientId(), connection.id(), connection.host(), now, false);
+        Holder next = new Holder(request.clientId(), connection.id(), connection.host(), now, false);
         SortedSet<MessageQueue> granted = new TreeSet<>();
         boolean isFull = false;
-        for (MessageQueue queue : wish.queues()) {
+        for (MessageQueue queue : request.queues()) {
             QueueName name = find(queue);
             Holder holder = name == null ? null : locks.get(name);
-            boolean isOwn = holder != null && holder.clientId.equals(wish.clientId());
-            if (name != null && (holder == null || isOwn || isOver(holder, now))) {
+            boolean isOwn = holder != null && holder.clientId.equals(request.clientId());
+            if (name != null && (holder == null || isOwn || isExpired(holder, now))) {
                 if (isOwn || (hosts.hasRoomFor(next.host, 1) && memory.hasRoomFor(1))) {
-                    count(wish.group(), holder, -1);
-                    count(wish.group(), next, 1);
+                    count(request.group(), holder, -1);
+                    count(request.group(), next, 1);
                     locks.put(name, next);
                     granted.add(queue);
                     if (!isOwn) {
-                        logOwner(wish.group(), name, wish.clientId());
+                        logOwner(request.group(), name, request.clientId());
                     }
                 } else {
                     isFull = true;
                 }
             }
         }
-        dropIfEmpty(wish.group(), locks);
+        dropIfEmpty(request.group(), locks);
         if (isFull && granted.isEmpty()) {
             memory.require(
-                    1, ResponseCode.SYSTEM_ERROR, "no queue locked for group[" + Quoted.bounded(wish.group()) + "]");
+                    1, ResponseCode.SYSTEM_ERROR, "no queue locked for group[" + Quoted.bounded(request.group()) + "]");
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    "no queue locked for group[" + Quoted.bounded(wish.group()) + "]: clients on " + next.host
+                    "no queue locked for group[" + Quoted.bounded(request.group()) + "]: clients on " + next.host
                             + " have " + hosts.of(next.host) + " of " + hosts.total() + " locks, and may have "
-                            + MOST_OF_A_HOST + " of " + MOST + "; let fewer groups consume in order there");
+                            + MAX_LOCKS_PER_HOST + " of " + MAX_LOCKS + "; let fewer groups consume in order there");
         }
         return granted;
     }
@@ -165,7 +165,9 @@ public final class QueueLocks {
         }
     }
 
-    /** The queue by its topic's own name, whatever the client calls this broker; null when it is not here. */
+    /**
+     * Resolves a queue, ignoring the broker name and reusing the topic's own name string; null if it does not exist.
+     */
     private @Nullable QueueName find(MessageQueue queue) {
         TopicConfig topic = topics.apply(queue.topic());
         return topic == null || queue.queueId() < 0 || queue.queueId() >= topic.readQueues()
@@ -184,20 +186,20 @@ public final class QueueLocks {
         }
     }
 
-    /** Gives queues back; those of others stay theirs. */
-    public synchronized void unlock(LockQueues wish) {
-        Map<QueueName, Holder> locks = groups.get(wish.group());
+    /** Releases the requested queues. Locks of other clients are not affected. */
+    public synchronized void unlock(LockQueues request) {
+        Map<QueueName, Holder> locks = groups.get(request.group());
         if (locks != null) {
-            for (MessageQueue queue : wish.queues()) {
+            for (MessageQueue queue : request.queues()) {
                 QueueName name = new QueueName(queue.topic(), queue.queueId());
                 Holder holder = locks.get(name);
-                if (holder != null && holder.clientId.equals(wish.clientId())) {
+                if (holder != null && holder.clientId.equals(request.clientId())) {
                     locks.remove(name);
-                    count(wish.group(), holder, -1);
-                    logOwner(wish.group(), name, null);
+                    count(request.group(), holder, -1);
+                    logOwner(request.group(), name, null);
                 }
             }
-            dropIfEmpty(wish.group(), locks);
+            dropIfEmpty(request.group(), locks);
         }
     }
 
@@ -231,7 +233,7 @@ public final class QueueLocks {
         List<String> released = new ArrayList<>();
         for (String group : orphanGroups) {
             long before = size();
-            remove(group, holder -> holder.orphaned && isOver(holder, now));
+            remove(group, holder -> holder.orphaned && isExpired(holder, now));
             if (size() < before) {
                 released.add(group);
             }
@@ -241,7 +243,7 @@ public final class QueueLocks {
         return released;
     }
 
-    /** A member has lost the connection that it locked queues over and is there over another one: they stay its own. */
+    /** Moves a member's locks from a lost connection to its other connection. */
     synchronized void move(String group, String clientId, long connectionId, Connection to) {
         Map<QueueName, Holder> locks = groups.get(group);
         if (locks != null) {
@@ -264,12 +266,12 @@ public final class QueueLocks {
                 .forEach(group -> orphan(group, holder -> holder.connectionId == connectionId));
     }
 
-    /** Forgets what was not renewed, now and then. */
+    /** Removes locks that were not renewed. Runs at most once per lock lifetime. */
     synchronized void forgetOld() {
         long now = clock.monotonicNanos();
-        if (now - forgottenNanos >= LIFE.toNanos()) {
-            forgottenNanos = now;
-            Set.copyOf(groups.keySet()).forEach(group -> remove(group, holder -> isOver(holder, now)));
+        if (now - lastSweepNanos >= LIFETIME.toNanos()) {
+            lastSweepNanos = now;
+            Set.copyOf(groups.keySet()).forEach(group -> remove(group, holder -> isExpired(holder, now)));
         }
     }
 
@@ -277,30 +279,30 @@ public final class QueueLocks {
         Map<QueueName, Holder> locks = groups.get(group);
         if (locks != null) {
             locks.entrySet().removeIf(lock -> {
-                boolean isGone = condition.test(lock.getValue());
-                if (isGone) {
+                boolean isRemoved = condition.test(lock.getValue());
+                if (isRemoved) {
                     count(group, lock.getValue(), -1);
                     logOwner(group, lock.getKey(), null);
                 }
-                return isGone;
+                return isRemoved;
             });
             dropIfEmpty(group, locks);
         }
     }
 
-    /** Whether anybody of a group has a queue for itself. */
+    /** Whether any member of a group holds a lock. */
     public synchronized boolean isAnyHeld(String group) {
         long now = clock.monotonicNanos();
-        return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(holder -> !isOver(holder, now));
+        return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(holder -> !isExpired(holder, now));
     }
 
-    /** Locks that are held, over all groups. */
+    /** The number of locks in all groups. */
     public synchronized long size() {
         return hosts.total();
     }
 
-    private static boolean isOver(Holder holder, long now) {
-        return now - holder.nanos >= (holder.orphaned ? ORPHAN_LIFE : LIFE).toNanos();
+    private static boolean isExpired(Holder holder, long now) {
+        return now - holder.nanos >= (holder.orphaned ? ORPHAN_LIFETIME : LIFETIME).toNanos();
     }
 
     private void dropIfEmpty(String group, Map<QueueName, Holder> locks) {
@@ -309,7 +311,7 @@ public final class QueueLocks {
         }
     }
 
-    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    /** Makes the locks part of a broker's memory budget. Not part of the public API. */
     public void limitBy(MemoryAccount account) {
         memory = account.countBy(hosts::total);
     }

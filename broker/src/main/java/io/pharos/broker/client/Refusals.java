@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Connections whose client was refused. A client goes on after that, and may find its id in the list of members: what it asks
- * for must be refused too. Thread-safe; costs next to nothing while nobody is refused.
+ * The connections whose client was rejected. Such a client keeps running and may find its id in the member list, so its
+ * other requests must be rejected too. Thread-safe; nearly free while no client is rejected.
  */
 final class Refusals {
     private final Map<Long, String> remarks = new ConcurrentHashMap<>();
@@ -16,15 +16,15 @@ final class Refusals {
         remarks.put(connectionId, remark);
     }
 
-    /** The connection has ended, or its client was let in. */
+    /** Called when the connection has closed or its client was admitted. */
     void end(long connectionId) {
         remarks.remove(connectionId);
     }
 
     /**
-     * Lets pass who was not refused.
+     * Checks that the connection's client was not rejected.
      *
-     * @throws RequestFailed with the remark of the refusal
+     * @throws RequestFailed with the remark of the rejection
      */
     void check(long connectionId) {
         String remark = remarks.isEmpty() ? null : remarks.get(connectionId);

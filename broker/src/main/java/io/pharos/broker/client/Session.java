@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client on one connection. Who it is with is changed under the lock of {@link Clients} and read by anybody; its signs
- * of life are followed by the one thread of {@link Vigil}.
+ * One client on one connection. Its memberships change under the lock of {@link Clients}, and any thread may read them.
+ * Its liveness is tracked by the single thread of {@link ClientFailureDetector}.
  */
 final class Session {
     private static final String INNER_PRODUCER = "CLIENT_INNER_PRODUCER";
@@ -25,77 +25,85 @@ final class Session {
     /** By group. */
     final Map<String, Member> members = new ConcurrentHashMap<>(2);
 
-    /** Groups that it produces in; immutable. */
+    /** The client's producer groups; immutable. */
     volatile Set<String> producers = Set.of();
 
-    /** Memberships that were taken away because it was silent; it gets them back with its first sign of life. */
-    final Map<String, Member> lost = new HashMap<>(2);
+    /** The memberships lost by eviction. The client gets them back as soon as it sends anything. */
+    final Map<String, Member> evicted = new HashMap<>(2);
 
-    /** Whether {@link #lost} has any, for those who do not hold the lock. */
-    volatile boolean isLost;
+    /** Whether {@link #evicted} has entries, for threads that do not hold the lock. */
+    volatile boolean isEvicted;
 
-    /** What it takes up, as {@link Remembered} counts it. */
+    /** The heap size that {@link HeartbeatQuota} charges for this client. */
     long bytes;
 
-    /** Whether it was asked at all: so that it is known whether it answers before it falls silent. */
-    boolean isTried;
+    /** Whether the client was ever probed. The first probe shows whether it responds to probes at all. */
+    boolean wasEverProbed;
 
-    /** When it came, by the monotonic clock: the time that {@link Vigil} counts stands still between its looks. */
-    long begunNanos;
+    /** The creation time by the monotonic clock, because {@link ClientFailureDetector} time stops between scans. */
+    long createdNanos;
 
-    /** When its last heartbeat came, by the time that {@link Vigil} counts. */
-    volatile long beatNanos;
+    /** The time of the last heartbeat by the clock of {@link ClientFailureDetector}. */
+    volatile long heartbeatNanos;
 
-    /** The same by the wall clock. */
-    volatile long beatMillis;
+    /** The time of the last heartbeat by the wall clock. */
+    volatile long heartbeatMillis;
 
-    /** Whether it has ever answered: one that never does is not judged by its silence. */
-    volatile boolean answers;
+    /** Whether the client has ever responded to a probe. One that never has is not evicted as unresponsive. */
+    volatile boolean respondsToProbes;
 
-    /** The last sign of life that was seen, by the connection's reading. */
-    long heardNanos;
+    /** The connection's last read time, as the last scan saw it. */
+    long lastReadNanos;
 
-    /** When that was, by the time that {@link Vigil} counts. */
+    /** When a scan last saw new traffic, by the clock of {@link ClientFailureDetector}. */
     long seenNanos;
 
-    /** Whether it was asked since. */
-    boolean asked;
+    /** Whether the client was probed since its last traffic. */
+    boolean isProbed;
 
     Session(Connection connection, String clientId, @Nullable Language language, int version) {
         this.connection = connection;
         this.clientId = clientId;
         this.language = language;
         this.version = version;
-        heardNanos = connection.heardNanos();
+        lastReadNanos = connection.heardNanos();
     }
 
     ConsumerGroup.MemberKey key() {
         return new ConsumerGroup.MemberKey(connection.id(), clientId);
     }
 
-    /** Whether it takes part in nothing, and owes no heartbeats. */
+    /** Whether the client is in no group, and so needs to send no heartbeats. */
     boolean isIdle() {
-        return members.isEmpty() && !isLost && producers.isEmpty();
+        return members.isEmpty() && !isEvicted && producers.isEmpty();
     }
 
-    /** Whether it is given queues by its id. Members of a broadcast have all, and of one host share an id by default. */
+    /**
+     * Whether the client is assigned queues by its id. Broadcast consumers read all queues, and those on one host share
+     * an id by default.
+     */
     boolean sharesQueues() {
         return members.values().stream().anyMatch(member -> !member.isBroadcasting());
     }
 
-    /** Whether it was made to produce: stock clients that only consume say that they produce too, for what they send back. */
+    /**
+     * Whether the client is a real producer. Apache RocketMQ's consumers also register an internal producer group, for
+     * the messages that they send back.
+     */
     boolean produces() {
         return producers.stream().anyMatch(group -> !group.equals(INNER_PRODUCER));
     }
 
-    /** Whether a heartbeat says nothing that is not known. */
-    boolean isAs(HeartBeatBody beat) {
-        if (isLost || members.size() != beat.consumerGroups().size() || !producers.equals(beat.producerGroups())) {
+    /** Whether a heartbeat changes nothing. */
+    boolean matches(HeartBeatBody heartbeat) {
+        if (isEvicted
+                || members.size() != heartbeat.consumerGroups().size()
+                || !producers.equals(heartbeat.producerGroups())) {
             return false;
         }
-        for (Membership said : beat.consumerGroups().values()) {
-            Member member = members.get(said.group());
-            if (member == null || !member.isAs(said, beat)) {
+        for (Membership reported : heartbeat.consumerGroups().values()) {
+            Member member = members.get(reported.group());
+            if (member == null || !member.matches(reported, heartbeat)) {
                 return false;
             }
         }

@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients on each connection, which may speak for several. Changes belong to the lock of {@link Clients}; anybody reads, and
- * waits for nothing.
+ * The clients of each connection; one connection may carry several. Changes are guarded by the lock of {@link Clients}.
+ * Any thread may read without blocking.
  */
 final class Sessions {
-    private static final int MOST_PER_CONNECTION = 1_000;
+    private static final int MAX_PER_CONNECTION = 1_000;
 
     /** The lists are immutable, and never empty. */
     private final Map<Long, List<Session>> connections = new ConcurrentHashMap<>();
@@ -56,39 +56,39 @@ final class Sessions {
     }
 
     /**
-     * To be called before a client is added.
+     * Must be called before a client is added.
      *
-     * @throws RequestFailed when its connection speaks for as many as it may
+     * @throws RequestFailed if the connection already has the maximum number of clients
      */
-    void checkRoom(long connectionId) {
-        if (on(connectionId).size() >= MOST_PER_CONNECTION) {
+    void checkCapacity(long connectionId) {
+        if (on(connectionId).size() >= MAX_PER_CONNECTION) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    "a connection may register at most " + MOST_PER_CONNECTION + " clients; use more connections");
+                    "a connection may register at most " + MAX_PER_CONNECTION + " clients; use more connections");
         }
     }
 
     void add(Session session) {
-        List<Session> here = new ArrayList<>(on(session.connection.id()));
-        here.add(session);
-        connections.put(session.connection.id(), List.copyOf(here));
+        List<Session> sessions = new ArrayList<>(on(session.connection.id()));
+        sessions.add(session);
+        connections.put(session.connection.id(), List.copyOf(sessions));
     }
 
-    /** Takes a client from its connection; false when it was not there any more. */
+    /** Removes a client from its connection. Returns false if it was already removed. */
     boolean remove(Session session) {
         List<Session> rest = new ArrayList<>(on(session.connection.id()));
-        boolean isThere = rest.remove(session);
+        boolean removed = rest.remove(session);
         if (rest.isEmpty()) {
             connections.remove(session.connection.id());
         } else {
             connections.put(session.connection.id(), List.copyOf(rest));
         }
-        return isThere;
+        return removed;
     }
 
-    /** Takes all clients from a connection, and gives them. */
+    /** Removes and returns all clients of a connection. */
     List<Session> removeAll(long connectionId) {
-        List<Session> here = connections.remove(connectionId);
-        return here == null ? List.of() : here;
+        List<Session> sessions = connections.remove(connectionId);
+        return sessions == null ? List.of() : sessions;
     }
 }

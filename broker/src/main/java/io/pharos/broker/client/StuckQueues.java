@@ -24,68 +24,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows who pulls which queue, and finds those that a group subscribes to and that nobody pulls. A pull costs a look-up and
- * a timestamp; what it means is worked out now and then. Thread-safe; one thread looks.
+ * Tracks which connection pulls each queue, and finds subscribed queues that no member pulls. A pull costs one lookup
+ * and a timestamp; a periodic scan does the analysis. Thread-safe; scans run on one thread.
  */
 public final class StuckQueues {
     private static final Logger LOG = LoggerFactory.getLogger(StuckQueues.class);
     private static final Duration LOG_PERIOD = Duration.ofMinutes(3);
     private static final int LINES_PER_PERIOD = 20;
-    private static final int MOST_FINDINGS = 20;
-    private static final int LOOKS = 4;
+    private static final int MAX_FINDINGS = 20;
+    private static final int SCANS_PER_TIMEOUT = 4;
 
-    /** How long a pull is remembered when nothing is ever stuck; longer than pulls are held. */
-    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    /** How long a pull is remembered when reporting is disabled. Longer than a long poll. */
+    private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(1);
 
     private final Clients clients;
-    private final int most;
+    private final int maxQueues;
     private volatile MemoryAccount memory = MemoryAccount.unlimited();
     private final Duration after;
     private final boolean isReporting;
     private final Rules rules;
     private final Clock clock;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Map<Key, Pulls> queues = new ConcurrentHashMap<>();
     private volatile BiPredicate<String, String> exempt = (group, topic) -> false;
     private volatile List<Stuck> found = List.of();
     private long rounds;
 
-    /** Whether it was said that not all are looked at. */
-    private boolean isCutShort;
+    /** Whether the last scan was incomplete, so that the warning is logged only once. */
+    private boolean isIncomplete;
 
     /**
-     * Has found nothing yet.
+     * Creates the tracker.
      *
-     * @param most queues that are remembered, of all groups together: a heartbeat can name millions. No more than half of them
-     *     are looked at, so that there is room for those that are pulled
-     * @param after a queue that is not pulled this long is stuck; longer than pulls are held, or zero for never
+     * @param maxQueues the maximum number of tracked queues in all groups; a heartbeat can name millions. A scan covers
+     *     at most half as many, which leaves capacity for the queues that are pulled
+     * @param after the time without a pull after which a queue is stuck; longer than a long poll, or zero for never
      */
-    public StuckQueues(Clients clients, int most, Duration after, Rules rules, Clock clock) {
+    public StuckQueues(Clients clients, int maxQueues, Duration after, Rules rules, Clock clock) {
         this.clients = clients;
-        this.most = most;
-        this.after = after.isZero() ? REMEMBERED : after;
+        this.maxQueues = maxQueues;
+        this.after = after.isZero() ? DEFAULT_RETENTION : after;
         isReporting = !after.isZero();
         this.rules = rules;
         this.clock = clock;
-        noise = new LogLimiter(clock, "queues that nobody pulls", LOG_PERIOD, LINES_PER_PERIOD);
+        logLimiter = new LogLimiter(clock, "stuck queues", LOG_PERIOD, LINES_PER_PERIOD);
     }
 
     /**
-     * What groups are to consume.
+     * Describes which queues groups should consume.
      *
-     * @param readQueues of a topic; 0 when it is not here
-     * @param obstacle why a group may not consume a topic; null when it may
+     * @param readQueues returns a topic's number of read queues; 0 if this broker does not have the topic
+     * @param obstacle returns why a group may not consume a topic; null if it may
      */
     public record Rules(ToIntFunction<String> readQueues, BiFunction<String, String, @Nullable String> obstacle) {}
 
     /**
      * A queue that is not pulled.
      *
-     * @param seconds since the last pull, or since it is to be consumed
-     * @param reason as far as it is known
+     * @param seconds the time since the last pull, or since the group has subscribed to the queue
+     * @param reason the cause, as far as it is known
      */
     public record Stuck(String group, String topic, int queueId, long seconds, String reason) {
-        /** What an administrator reads. */
+        /** Describes the finding for an administrator. */
         String sentence() {
             return "queue[" + queueId + "] of topic[" + Quoted.bounded(topic) + "] was not pulled for " + seconds
                     + " s: " + reason;
@@ -93,9 +93,9 @@ public final class StuckQueues {
     }
 
     /**
-     * A queue of a group. Of a broadcast each member pulls all queues, so that each has its own.
+     * A queue of a group. Each broadcast member pulls all queues, so each has its own keys.
      *
-     * @param connectionId of the member of a broadcast; {@link #SHARED} where members share the queues out
+     * @param connectionId the connection of a broadcast member, or {@link #SHARED} if the members share the queues
      */
     private record Key(String group, String topic, int queueId, long connectionId) {
         private static final long SHARED = -1;
@@ -127,7 +127,7 @@ public final class StuckQueues {
         private volatile long nanos;
         private volatile @Nullable Refusal refusal;
 
-        /** Since when it is to be consumed, and in which round that was seen last. */
+        /** Since when the queue should be consumed, and the last scan that saw it. */
         private long dueNanos;
 
         private long round;
@@ -139,26 +139,26 @@ public final class StuckQueues {
         }
     }
 
-    /** A pull was answered. */
+    /** Records that a pull was served. */
     public void pulled(String group, String topic, int queueId, long connectionId) {
         Key key = key(group, topic, queueId, connectionId);
         long now = clock.monotonicNanos();
-        Pulls pulls = remembered(key, now);
+        Pulls pulls = track(key, now);
         if (pulls != null) {
             pulls.connectionId = connectionId;
             pulls.nanos = now;
         }
     }
 
-    /** What is known of a queue, from now on if need be; null when there is no room for another one. */
-    private @Nullable Pulls remembered(Key key, long now) {
+    /** Returns a queue's entry, creating it if needed; null if there is no capacity for it. */
+    private @Nullable Pulls track(Key key, long now) {
         Pulls known = queues.get(key);
-        return known != null || queues.size() >= most || !memory.hasRoomFor(1)
+        return known != null || queues.size() >= maxQueues || !memory.hasRoomFor(1)
                 ? known
                 : queues.computeIfAbsent(key, same -> new Pulls(now));
     }
 
-    /** A pull was refused. Nothing is kept of a queue that nobody is to consume. */
+    /** Records that a pull was rejected. Queues that are not tracked are ignored. */
     public void refused(String group, String topic, int queueId, long connectionId, String remark) {
         Pulls known = queues.get(key(group, topic, queueId, connectionId));
         if (known != null) {
@@ -175,32 +175,32 @@ public final class StuckQueues {
         return pulled;
     }
 
-    /** How often to look. */
+    /** The interval between scans. */
     public Duration period() {
-        return after.dividedBy(LOOKS);
+        return after.dividedBy(SCANS_PER_TIMEOUT);
     }
 
-    /** Looks for queues that are stuck, and forgets who pulled long ago. To be called each {@link #period}. */
+    /** Scans for stuck queues and forgets old pulls. Must be called once per {@link #period}. */
     public void look() {
-        Look look = new Look(clock.monotonicNanos(), ++rounds);
+        Scan scan = new Scan(clock.monotonicNanos(), ++rounds);
         for (ConsumerGroup group : clients.groups().values()) {
-            look.at(group);
-            if (look.isCutShort) {
+            scan.check(group);
+            if (scan.isIncomplete) {
                 break;
             }
         }
-        queues.values().removeIf(pulls -> pulls.round != look.round && !look.isRecent(pulls.nanos));
-        found = List.copyOf(look.stuck);
-        if (look.isCutShort && !isCutShort) {
+        queues.values().removeIf(pulls -> pulls.round != scan.round && !scan.isRecent(pulls.nanos));
+        found = List.copyOf(scan.stuck);
+        if (scan.isIncomplete && !isIncomplete) {
             LOG.warn(
-                    "too many queues to find all that nobody pulls lookedAt=[{}] toLookAtMore=[{}]",
-                    look.seen,
+                    "too many queues, the scan for stuck queues is incomplete lookedAt=[{}] toLookAtMore=[{}]",
+                    scan.seen,
                     "name fewer groups and topics, or give the broker more PHAROS_HEAP");
         }
-        isCutShort = look.isCutShort;
+        isIncomplete = scan.isIncomplete;
     }
 
-    /** Whose queues those of each topic are. */
+    /** Returns, by topic, the connection ids under which a group's queues are tracked. */
     private static SortedMap<String, Set<Long>> parts(ConsumerGroup group) {
         SortedMap<String, Set<Long>> parts = new TreeMap<>();
         for (Member member : group.members()) {
@@ -211,18 +211,18 @@ public final class StuckQueues {
         return parts;
     }
 
-    private final class Look {
+    private final class Scan {
         private final long now;
         private final long round;
         private final List<Stuck> stuck = new ArrayList<>();
 
-        /** Who pulls anything, by group; worked out when the first reason is asked for. */
+        /** The connections with recent pulls, by group. Computed when the first reason is needed. */
         private final Map<String, Set<Long>> pulling = new HashMap<>();
 
         private int seen;
-        private boolean isCutShort;
+        private boolean isIncomplete;
 
-        private Look(long now, long round) {
+        private Scan(long now, long round) {
             this.now = now;
             this.round = round;
         }
@@ -231,22 +231,22 @@ public final class StuckQueues {
             return now - nanos < after.toNanos();
         }
 
-        /** Looks at all queues of a group, unless there are too many. */
-        private void at(ConsumerGroup group) {
+        /** Checks all queues of a group, unless there are too many. */
+        private void check(ConsumerGroup group) {
             parts(group).forEach((topic, parts) -> {
                 int count = exempt.test(group.name(), topic) ? 0 : rules.readQueues.applyAsInt(topic);
                 for (long part : parts) {
-                    for (int queueId = 0; queueId < count && !isCutShort; queueId++) {
-                        at(group, new Key(group.name(), topic, queueId, part));
+                    for (int queueId = 0; queueId < count && !isIncomplete; queueId++) {
+                        check(group, new Key(group.name(), topic, queueId, part));
                     }
                 }
             });
         }
 
-        private void at(ConsumerGroup group, Key key) {
-            Pulls pulls = seen < most / 2 ? remembered(key, now) : null;
+        private void check(ConsumerGroup group, Key key) {
+            Pulls pulls = seen < maxQueues / 2 ? track(key, now) : null;
             if (pulls == null) {
-                isCutShort = true;
+                isIncomplete = true;
                 return;
             }
             seen++;
@@ -257,16 +257,16 @@ public final class StuckQueues {
             boolean isStuck = isReporting && !isRecent(pulls.nanos) && !isRecent(pulls.dueNanos);
             if (isStuck) {
                 long idle = TimeUnit.NANOSECONDS.toSeconds(Math.min(now - pulls.nanos, now - pulls.dueNanos));
-                Stuck finding = new Stuck(key.group, key.topic, key.queueId, idle, why(group, key, pulls));
+                Stuck finding = new Stuck(key.group, key.topic, key.queueId, idle, reasonFor(group, key, pulls));
                 stuck.add(finding);
-                if (!pulls.isStuck && noise.allows()) {
+                if (!pulls.isStuck && logLimiter.allows()) {
                     LOG.warn("queue not pulled group=[{}] finding=[{}]", Quoted.bounded(key.group), finding.sentence());
                 }
             }
             pulls.isStuck = isStuck;
         }
 
-        private String why(ConsumerGroup group, Key key, Pulls pulls) {
+        private String reasonFor(ConsumerGroup group, Key key, Pulls pulls) {
             String obstacle = rules.obstacle.apply(key.group, key.topic);
             if (obstacle != null) {
                 return obstacle;
@@ -285,7 +285,7 @@ public final class StuckQueues {
             String name = (key.isShared() ? "its owner" : "a member of the broadcast") + ", client["
                     + Quoted.bounded(owner.clientId()) + "],";
             if (!isRecent(owner.connection().heardNanos())) {
-                return name + " is silent";
+                return name + " is unresponsive";
             }
             return pulling(key.group).contains(connectionId)
                     ? name + " pulls others: it has not consumed yet what it has of this one, or has paused it"
@@ -310,16 +310,16 @@ public final class StuckQueues {
         return found;
     }
 
-    /** What is wrong in a group: a sentence for each of the first twenty queues that are stuck. */
+    /** Describes the first twenty stuck queues of a group, one sentence each. */
     List<String> findings(String group) {
         return found.stream()
                 .filter(stuck -> stuck.group.equals(group))
-                .limit(MOST_FINDINGS)
+                .limit(MAX_FINDINGS)
                 .map(Stuck::sentence)
                 .toList();
     }
 
-    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    /** Makes the tracker part of a broker's memory budget. Not part of the public API. */
     public void limitBy(MemoryAccount account) {
         memory = account.countBy(queues::size);
     }

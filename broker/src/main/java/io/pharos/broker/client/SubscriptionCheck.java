@@ -15,7 +15,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers CHECK_CLIENT_CONFIG, by which a starting consumer validates its filter. */
+/** Handles CHECK_CLIENT_CONFIG, by which a starting consumer validates its filter. */
 final class SubscriptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionCheck.class);
 

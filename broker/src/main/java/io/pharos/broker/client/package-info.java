@@ -1,4 +1,4 @@
-/** Who is connected: producers, and consumer groups with their members, subscriptions and locks. */
+/** The connected clients: producers, and consumer groups with their members, subscriptions and locks. */
 @NullMarked
 package io.pharos.broker.client;
 

@@ -27,19 +27,19 @@ public final class BrokerConfig extends Settings {
         this.host = host;
     }
 
-    /** Collects settings from where an operator may put them. */
+    /** Returns a reader that collects settings from all sources. */
     public static BrokerConfigReader reader() {
         return new BrokerConfigReader();
     }
 
     /**
-     * The settings in force: these and the updates of earlier runs.
+     * Returns the effective settings: these, and the run-time updates of earlier runs.
      *
-     * @param noise bounds the log lines of updates that are not applied
-     * @throws IOException when files are there that cannot be read at all; names file and reason
+     * @param logLimiter limits the log lines about updates that are not applied
+     * @throws IOException if files exist but none can be read; the message names the file and the reason
      */
-    public ConfigStore<LiveSettings> inForce(FileOps ops, LogLimiter noise) throws IOException {
-        return ConfigStore.open(this, configFolder(), BrokerConfig::validated, ops, noise);
+    public ConfigStore<LiveSettings> inForce(FileOps ops, LogLimiter logLimiter) throws IOException {
+        return ConfigStore.open(this, configFolder(), BrokerConfig::validated, ops, logLimiter);
     }
 
     private static LiveSettings validated(Settings settings) {
@@ -75,7 +75,7 @@ public final class BrokerConfig extends Settings {
         return port == 0 ? settings.whole(ServerKeys.LISTEN_PORT) : port;
     }
 
-    /** Where clients reach the broker, {@code host:port}, as the operator wrote it: perhaps by a name. */
+    /** The advertised {@code host:port} as the operator wrote it; the host may be a name. */
     public String address() {
         return address(this);
     }
@@ -84,17 +84,17 @@ public final class BrokerConfig extends Settings {
         return settings.get(BrokerKeys.BROKER_IP1) + ":" + advertisedPort(settings);
     }
 
-    /** Who the broker is to others. */
+    /** The broker's cluster, name and address. */
     public BrokerIdentity identity() {
         return new BrokerIdentity(get(BrokerKeys.BROKER_CLUSTER_NAME), get(BrokerKeys.BROKER_NAME), address());
     }
 
-    /** The address in numbers, as it was looked up when the configuration was read: what ids of messages hold. */
+    /** The numeric address that message IDs contain, resolved when the configuration was read. */
     public Host host() {
         return host;
     }
 
-    /** How messages are found by their keys. */
+    /** The settings of the key index. */
     public KeyIndexSettings keyIndex() {
         return keyIndex(this);
     }
@@ -106,7 +106,7 @@ public final class BrokerConfig extends Settings {
                 config.whole(BrokerKeys.MAX_INDEX_NUM));
     }
 
-    /** Folder of topics, groups, offsets and updates made at run time; absolute. */
+    /** The absolute path of the directory for topics, groups, offsets and run-time updates. */
     public Path configFolder() {
         return place(BrokerKeys.STORE_PATH_ROOT_DIR).resolve("config");
     }

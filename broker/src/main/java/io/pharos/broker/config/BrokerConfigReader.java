@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds a {@link BrokerConfig} from several sources, the later one winning: system properties, environment, file, flags.
- * Problems are collected and told together. Not thread-safe.
+ * Builds a {@link BrokerConfig} from system properties, environment, file and flags; later sources win. Problems are
+ * collected and reported together. Not thread-safe.
  */
 public final class BrokerConfigReader {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConfigReader.class);
     private static final KeyCatalog KEYS = KeyCatalog.of(
             "broker",
             BrokerKeys.class,
-            Stream.of(ReplicationKeys.ALL, TierKeys.ALL, AccessKeys.ALL, LiteKeys.ALL, S3Keys.ALL, OriginalKeys.ALL)
+            Stream.of(ReplicationKeys.ALL, TierKeys.ALL, AccessKeys.ALL, LiteKeys.ALL, S3Keys.ALL, ApacheKeys.ALL)
                     .<ConfigKey<?>>flatMap(List::stream)
                     .toList());
 
@@ -46,9 +46,9 @@ public final class BrokerConfigReader {
     private static final String BLACK_LIST = "configBlackList;brokerConfigPath";
     private static final String NAME_SERVERS_VARIABLE = "NAMESRV_ADDR";
     private static final String NAME_SERVERS_PROPERTY = "rocketmq.namesrv.addr";
-    private static final long SHORTEST_ANSWER_MILLIS = 1_000;
-    private static final long SHORTEST_STUCK_SECONDS = 30;
-    private static final String SEVERAL_FOLDERS = ",";
+    private static final long MIN_PROBE_RESPONSE_MILLIS = 1_000;
+    private static final long MIN_STUCK_SECONDS = 30;
+    private static final String DIRECTORY_SEPARATOR = ",";
 
     private final SettingsReader settings = new SettingsReader(KEYS);
     private @Nullable String nameServers;
@@ -60,7 +60,7 @@ public final class BrokerConfigReader {
 
     BrokerConfigReader() {}
 
-    /** Takes what the original takes from system properties, {@code user.home} and TLS settings among them. */
+    /** Reads the system properties that Apache RocketMQ reads, including {@code user.home} and the TLS settings. */
     public BrokerConfigReader systemProperties(Map<String, String> properties) {
         Map<String, String> shared = new HashMap<>(properties);
         nameServers = properties.getOrDefault(NAME_SERVERS_PROPERTY, nameServers);
@@ -91,7 +91,7 @@ public final class BrokerConfigReader {
         }
     }
 
-    /** Takes ROCKETMQ_HOME, ROCKETMQ_ZONE and NAMESRV_ADDR, as the original does. */
+    /** Reads ROCKETMQ_HOME, ROCKETMQ_ZONE and NAMESRV_ADDR, as Apache RocketMQ does. */
     public BrokerConfigReader environment(Map<String, String> variables) {
         settings.environment(variables);
         environment = Map.copyOf(variables);
@@ -102,7 +102,7 @@ public final class BrokerConfigReader {
         return this;
     }
 
-    /** Takes the original's properties file. */
+    /** Reads a properties file in Apache RocketMQ's format. */
     public BrokerConfigReader file(Path file) {
         settings.file(file, BrokerKeys.BROKER_CONFIG_PATH);
         settings.flags(diskRatios);
@@ -130,7 +130,7 @@ public final class BrokerConfigReader {
         return this;
     }
 
-    /** Takes settings by key name that win over all others. Another root folder takes along the commit log inside the old one. */
+    /** Sets keys that override all other sources. A commit log inside the old root directory moves with a new root. */
     public BrokerConfigReader flags(Map<String, String> flags) {
         Path from = root();
         Path log = absolute(settings.get(BrokerKeys.STORE_PATH_COMMIT_LOG));
@@ -166,9 +166,9 @@ public final class BrokerConfigReader {
     }
 
     /**
-     * The configuration.
+     * Builds the configuration.
      *
-     * @throws InvalidConfig lists everything that is wrong
+     * @throws InvalidConfig with a list of all problems
      */
     public BrokerConfig build() throws InvalidConfig {
         settings.setDefault(ServerKeys.LISTEN_PORT, PORT);
@@ -209,7 +209,7 @@ public final class BrokerConfigReader {
         return new BrokerConfig(settings.build(BrokerConfigReader::problems), host);
     }
 
-    /** Where clients reach the broker; any host when that is a problem, which is noted. */
+    /** Returns the address that clients connect to. If it is invalid, records a problem and returns a placeholder. */
     private Host host() {
         int port = settings.get(ServerKeys.LISTEN_PORT).intValue();
         if (port == 0) {
@@ -217,7 +217,7 @@ public final class BrokerConfigReader {
         }
         InetAddress address;
         if (settings.get(BrokerKeys.BROKER_IP1).isEmpty()) {
-            // Who listens on one address only is reached by no other.
+            // A broker that is bound to one address cannot be reached at any other.
             InetAddress bound = find(ServerKeys.BIND_ADDRESS);
             address = bound.isAnyLocalAddress() ? LocalHost.address(settings::remark) : bound;
             settings.set(BrokerKeys.BROKER_IP1, address.getHostAddress(), "this machine");
@@ -242,26 +242,26 @@ public final class BrokerConfigReader {
     }
 
     private static List<String> problems(Settings config) {
-        List<String> problems = new ArrayList<>(OriginalKeys.refused(config));
+        List<String> problems = new ArrayList<>(ApacheKeys.refused(config));
         checkNames(config, problems);
         problems.addAll(TierKeys.problems(config));
         problems.addAll(ReplicationKeys.problems(config, config.get(BrokerKeys.BROKER_ROLE)));
         problems.addAll(AccessKeys.problems(config));
-        checkAnswerTime(config, problems);
+        checkProbeResponseTime(config, problems);
         long stuckAfter = config.get(BrokerKeys.STUCK_QUEUE_SECONDS);
-        if (stuckAfter > 0 && stuckAfter < SHORTEST_STUCK_SECONDS) {
+        if (stuckAfter > 0 && stuckAfter < MIN_STUCK_SECONDS) {
             problems.add("stuckQueueSeconds=" + stuckAfter
                     + " would report idle queues as stuck, because long polls last up to 20 s; it must be at least "
-                    + SHORTEST_STUCK_SECONDS + ", or 0 for never");
+                    + MIN_STUCK_SECONDS + ", or 0 for never");
         }
-        checkMeaning(
+        checkParses(
                 BrokerKeys.MESSAGE_DELAY_LEVEL,
                 () -> DelayLevels.parse(config.get(BrokerKeys.MESSAGE_DELAY_LEVEL)),
                 problems);
-        checkMeaning(BrokerKeys.DELETE_WHEN, () -> LiveSettings.of(config), problems);
-        checkMeaning(BrokerKeys.MAX_INDEX_NUM, () -> BrokerConfig.keyIndex(config), problems);
+        checkParses(BrokerKeys.DELETE_WHEN, () -> LiveSettings.of(config), problems);
+        checkParses(BrokerKeys.MAX_INDEX_NUM, () -> BrokerConfig.keyIndex(config), problems);
         String log = config.get(BrokerKeys.STORE_PATH_COMMIT_LOG);
-        if (log.contains(SEVERAL_FOLDERS)) {
+        if (log.contains(DIRECTORY_SEPARATOR)) {
             problems.add(
                     BrokerKeys.STORE_PATH_COMMIT_LOG + "=" + log
                             + " are several directories; messages are kept in one only, and those elsewhere would not be found");
@@ -269,11 +269,11 @@ public final class BrokerConfigReader {
         return problems;
     }
 
-    private static void checkMeaning(ConfigKey<?> key, Supplier<?> meaning, List<String> problems) {
+    private static void checkParses(ConfigKey<?> key, Supplier<?> parser, List<String> problems) {
         try {
-            Object unused = meaning.get();
-        } catch (IllegalArgumentException none) {
-            problems.add(key + ": " + none.getMessage());
+            Object unused = parser.get();
+        } catch (IllegalArgumentException invalid) {
+            problems.add(key + ": " + invalid.getMessage());
         }
     }
 
@@ -293,12 +293,12 @@ public final class BrokerConfigReader {
         }
     }
 
-    private static void checkAnswerTime(Settings config, List<String> problems) {
+    private static void checkProbeResponseTime(Settings config, List<String> problems) {
         long probeAfter = config.get(ServerKeys.PROBE_AFTER_MILLIS);
         long lostAfter = config.get(BrokerKeys.CONSUMER_LOST_AFTER_MILLIS);
-        if (lostAfter > 0 && probeAfter > 0 && lostAfter - probeAfter < SHORTEST_ANSWER_MILLIS) {
-            problems.add("consumerLostAfterMillis=" + lostAfter + " leaves less than " + SHORTEST_ANSWER_MILLIS
-                    + " ms for a probe response; it must be at least " + (probeAfter + SHORTEST_ANSWER_MILLIS)
+        if (lostAfter > 0 && probeAfter > 0 && lostAfter - probeAfter < MIN_PROBE_RESPONSE_MILLIS) {
+            problems.add("consumerLostAfterMillis=" + lostAfter + " leaves less than " + MIN_PROBE_RESPONSE_MILLIS
+                    + " ms for a probe response; it must be at least " + (probeAfter + MIN_PROBE_RESPONSE_MILLIS)
                     + " with probeAfterMillis=" + probeAfter + ", or 0 to never remove unresponsive consumers");
         }
     }

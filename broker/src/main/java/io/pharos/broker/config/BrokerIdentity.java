@@ -1,10 +1,10 @@
 package io.pharos.broker.config;
 
 /**
- * Who the broker is, as name servers are told and reports say. Immutable.
+ * The broker's identity in registrations and reports. Immutable.
  *
- * @param cluster its cluster; not blank
- * @param name of its group of brokers; not blank
- * @param address {@code host:port} that clients reach it by
+ * @param cluster the cluster name; not blank
+ * @param name the broker name, which all replicas of a broker group share; not blank
+ * @param address the {@code host:port} that clients connect to
  */
 public record BrokerIdentity(String cluster, String name, String address) {}

@@ -11,15 +11,15 @@ import io.pharos.server.config.ConfigKey.Use;
 import java.util.List;
 
 /**
- * The keys that a broker has beside {@link io.pharos.server.config.ServerKeys} and that have an effect. Source of names and
- * defaults: the original's {@code BrokerConfig} and {@code MessageStoreConfig}; the last group is our own.
+ * The broker's effective keys, in addition to {@link io.pharos.server.config.ServerKeys}. Names and defaults come from
+ * Apache RocketMQ's {@code BrokerConfig} and {@code MessageStoreConfig}; the last group exists only in Pharos.
  */
 public final class BrokerKeys {
     private static final long HOUR_MILLIS = 3_600_000;
     private static final long QUEUES = 65_535;
     private static final long GIB = 1L << 30;
 
-    // BrokerConfig: who it is
+    // BrokerConfig: identity
     public static final ConfigKey<String> BROKER_CONFIG_PATH =
             path("brokerConfigPath", "", "The file given by -c; shown only, it is never written by this server.");
     public static final ConfigKey<String> BROKER_CLUSTER_NAME =
@@ -187,7 +187,7 @@ public final class BrokerKeys {
             Use.START,
             "Delays from level 1 on, separated by spaces; messages in a removed level use the last delay.");
 
-    // MessageStoreConfig: when messages are on the disk
+    // MessageStoreConfig: flushing
     public static final ConfigKey<String> FLUSH_DISK_TYPE = choice(
             "flushDiskType",
             "ASYNC_FLUSH",
@@ -225,7 +225,7 @@ public final class BrokerKeys {
             Use.LIVE,
             "Milliseconds that a write may block before further sends are rejected.");
 
-    // MessageStoreConfig: how much one pull gets
+    // MessageStoreConfig: pull limits
     public static final ConfigKey<Long> ACCESS_MESSAGE_IN_MEMORY_MAX_RATIO = number(
             "accessMessageInMemoryMaxRatio",
             40,
@@ -252,7 +252,7 @@ public final class BrokerKeys {
     public static final ConfigKey<Long> MAX_TRANSFER_COUNT_ON_MESSAGE_IN_DISK =
             number("maxTransferCountOnMessageInDisk", 8, 1, QUEUES, Use.LIVE, "Maximum messages per pull from disk.");
 
-    // MessageStoreConfig: what is deleted
+    // MessageStoreConfig: retention
     public static final ConfigKey<Long> FILE_RESERVED_TIME =
             number("fileReservedTime", 72, 1, 1_000_000, Use.LIVE, "Hours for which messages are kept.");
     public static final ConfigKey<Long> CLOCK_JUMP_HOLD_SECONDS = number(
@@ -292,7 +292,7 @@ public final class BrokerKeys {
     public static final ConfigKey<Boolean> CLEAN_FILE_FORCIBLY_ENABLE =
             flag("cleanFileForciblyEnable", true, Use.LIVE, "Allows deleting messages before they expire.");
 
-    // MessageStoreConfig: keys of messages
+    // MessageStoreConfig: key index
     public static final ConfigKey<Boolean> MESSAGE_INDEX_ENABLE =
             flag("messageIndexEnable", true, Use.START, "Messages can be found by their keys.");
     public static final ConfigKey<Long> MAX_HASH_SLOT_NUM = number(
@@ -406,7 +406,7 @@ public final class BrokerKeys {
             Use.START,
             "DIRECT lists each master in gRPC routes; PROXY lists only the address that the client used, and forwards its calls.");
 
-    // Own
+    // Pharos only
     public static final ConfigKey<Long> PERMISSION_GRACE_SECONDS = number(
             "permissionGraceSeconds",
             35,

@@ -5,10 +5,10 @@ import io.pharos.store.RetentionSettings;
 import java.time.Duration;
 
 /**
- * The settings that may change while the broker runs. Immutable; a change is a new record. Each is the key of the same name
- * in {@link BrokerKeys}.
+ * The settings that may change while the broker runs. Immutable; a change creates a new record. Each component is the
+ * key of the same name in {@link BrokerKeys}.
  *
- * @param retention of {@code fileReservedTime}, {@code deleteWhen} and the levels of the disk
+ * @param retention built from {@code fileReservedTime}, {@code deleteWhen} and the disk usage limits
  */
 public record LiveSettings(
         int brokerPermission,
@@ -18,9 +18,9 @@ public record LiveSettings(
         RetentionSettings retention) {
 
     /**
-     * What settings say of it.
+     * Extracts the live settings from a configuration.
      *
-     * @throws IllegalArgumentException naming what is no hour or level
+     * @throws IllegalArgumentException for an invalid hour or disk usage limit; the message names it
      */
     public static LiveSettings of(Settings config) {
         return new LiveSettings(

@@ -10,37 +10,37 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What this machine is called by itself and by others. Source of the choice: the original's {@code NetworkUtil}. */
+/** Finds this machine's name and address. Source of the rules: Apache RocketMQ's {@code NetworkUtil}. */
 final class LocalHost {
-    private static final String NAMELESS = "DEFAULT_BROKER";
+    private static final String DEFAULT_NAME = "DEFAULT_BROKER";
     private static final Path INTERFACES = Path.of("/sys/class/net");
 
     private LocalHost() {}
 
     /**
-     * Its name.
+     * Returns the host name, or a default.
      *
-     * @param remarks is told when it has none
+     * @param remarks receives a warning if the name is unknown
      */
     static String name(Consumer<String> remarks) {
         try {
             return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException nameless) {
-            remarks.accept("this host's name is not known (" + nameless.getMessage() + "), so the broker is called "
-                    + NAMELESS + "; set brokerName, which no other broker may have");
-            return NAMELESS;
+        } catch (UnknownHostException unresolved) {
+            remarks.accept("this host's name is not known (" + unresolved.getMessage() + "), so the broker is called "
+                    + DEFAULT_NAME + "; set brokerName, which no other broker may have");
+            return DEFAULT_NAME;
         }
     }
 
     /**
-     * The address that others most likely reach it by; that of the loopback when there is no other.
+     * Returns the address that clients can most likely reach, or the loopback address if there is no other.
      *
-     * @param remarks is told when the system does not say
+     * @param remarks receives a warning if the addresses cannot be listed
      */
     static InetAddress address(Consumer<String> remarks) {
         try {
             return best(NetworkInterface.networkInterfaces()
-                    .filter(LocalHost::leadsOut)
+                    .filter(LocalHost::isExternal)
                     .flatMap(NetworkInterface::inetAddresses)
                     .toList());
         } catch (SocketException unknown) {
@@ -50,7 +50,7 @@ final class LocalHost {
         }
     }
 
-    /** The first public one, else the last private one; IPv6 only where there is nothing else. */
+    /** Picks the first public address, or else the last private one. IPv6 is used only if there is nothing else. */
     static InetAddress best(List<InetAddress> addresses) {
         return addresses.stream()
                 .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
@@ -67,12 +67,12 @@ final class LocalHost {
         return address.isSiteLocalAddress();
     }
 
-    private static boolean leadsOut(NetworkInterface card) {
+    private static boolean isExternal(NetworkInterface network) {
         try {
-            return card.isUp()
-                    && !card.isVirtual()
-                    && !card.isPointToPoint()
-                    && !Files.exists(INTERFACES.resolve(card.getName()).resolve("bridge"));
+            return network.isUp()
+                    && !network.isVirtual()
+                    && !network.isPointToPoint()
+                    && !Files.exists(INTERFACES.resolve(network.getName()).resolve("bridge"));
         } catch (SocketException gone) {
             return false;
         }

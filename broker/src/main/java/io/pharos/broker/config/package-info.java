@@ -1,4 +1,4 @@
-/** The configuration of a broker: its own keys and those of the original, where its files are, and what requests look at. */
+/** The broker's configuration: its own keys and Apache RocketMQ's, its file locations, and its live settings. */
 @NullMarked
 package io.pharos.broker.config;
 

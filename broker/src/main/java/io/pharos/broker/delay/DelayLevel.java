@@ -90,7 +90,7 @@ final class DelayLevel {
         }
     }
 
-    /** A clock that was set back makes no message wait longer than the level says. */
+    /** If the clock was set back, no message waits longer than its level's delay. */
     private boolean isDue(MessageRecord record, long nowMillis) {
         long left = record.storeMillis() + delayMillis - nowMillis;
         return left <= 0 || left > delayMillis + CLOCK_SLACK_MILLIS;

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How far each level was delivered, in the original's {@code delayOffset.json}. Thread-safe; blocks on the disk. */
+/**
+ * The delivery offset of each delay level, in Apache RocketMQ's {@code delayOffset.json}. Thread-safe; blocks on disk
+ * I/O.
+ */
 final class DelayProgress {
     private final TableFile file;
     private final Clock clock;
@@ -25,9 +28,9 @@ final class DelayProgress {
     }
 
     /**
-     * Loads it.
+     * Loads the file.
      *
-     * @throws IOException when there are files and none can be read: every delayed message would be delivered again
+     * @throws IOException if files exist but none is readable, because every delayed message would be redelivered
      */
     static DelayProgress open(Path path, FileOps files, Clock clock) throws IOException {
         TableFile file = new TableFile(path, DelayOffsets::decode, files);
@@ -42,12 +45,12 @@ final class DelayProgress {
         return stored.offsets().getOrDefault(level, 0L);
     }
 
-    /** Whether it says this of levels; one that it does not know is at 0. */
+    /** Whether these offsets are the stored ones. A level that is not stored is at 0. */
     boolean has(Map<Integer, Long> offsets) {
         return offsets.entrySet().stream().allMatch(level -> of(level.getKey()) == level.getValue());
     }
 
-    /** Stores the offsets of levels, when they are others than before. */
+    /** Stores the offsets of levels if they have changed. */
     synchronized void write(Map<Integer, Long> offsets) throws IOException {
         SortedMap<Integer, Long> changed = new TreeMap<>(stored.offsets());
         changed.putAll(offsets);

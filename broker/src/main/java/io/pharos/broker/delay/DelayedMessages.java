@@ -51,12 +51,12 @@ public final class DelayedMessages implements ArrivalListener {
     private final ToIntFunction<String> writeQueues;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final List<DelayLevel> queues = new ArrayList<>();
     private volatile List<WorkLoop.Handle> handles = List.of();
     private volatile @Nullable DelayState state;
 
-    /** How far all levels were when the log ended at {@link #seenEnd}. */
+    /** The offsets of all levels when the log ended at {@link #seenEnd}. */
     private Map<Integer, Long> seen = Map.of();
 
     private long seenEnd;
@@ -73,8 +73,8 @@ public final class DelayedMessages implements ArrivalListener {
         this.writeQueues = writeQueues;
         this.clock = clock;
         this.scheduler = scheduler;
-        noise = new LogLimiter(clock, "delayed messages that were not delivered", Duration.ofSeconds(10), 20);
-        // There may have been more levels, and what waits there is not to stay.
+        logLimiter = new LogLimiter(clock, "delayed messages that were not delivered", Duration.ofSeconds(10), 20);
+        // An earlier configuration may have had more levels, whose messages must still be delivered.
         int count = Math.max(levels.count(), writeQueues.applyAsInt(DelayLevels.TOPIC));
         for (int level = 1; level <= count; level++) {
             queues.add(new DelayLevel(store, level, levels.delay(Math.min(level, levels.count())), progress.of(level)));
@@ -82,12 +82,12 @@ public final class DelayedMessages implements ArrivalListener {
     }
 
     /**
-     * Loads how far deliveries came; delivers nothing before {@link #start}.
+     * Loads the delivery progress. Nothing is delivered before {@link #start}.
      *
      * @param file {@code delayOffset.json}
-     * @param levels what waits in a level that is gone waits as long as the last
-     * @param writeQueues how many queues of a topic take messages now; 0 when there is no such topic
-     * @throws IOException when the file, or the queue of a level, is there and cannot be read
+     * @param levels the delays; messages in a removed level use the last delay
+     * @param writeQueues returns a topic's current number of write queues; 0 if the topic does not exist
+     * @throws IOException if the file or the queue of a level exists but cannot be read
      */
     public static DelayedMessages open(
             MessageStore store,
@@ -119,8 +119,8 @@ public final class DelayedMessages implements ArrivalListener {
     }
 
     /**
-     * Puts back offsets that lie beyond their queues, of a file that is another store's or has outlived its log. On the disk too,
-     * before a message comes: after a crash it would be passed over.
+     * Moves back offsets that are after the end of their queues, because the file is from another store or has outlived
+     * its log. The change is persisted before a new message arrives, which would otherwise be skipped after a crash.
      */
     public void settle() throws IOException {
         for (DelayLevel level : queues) {
@@ -146,7 +146,7 @@ public final class DelayedMessages implements ArrivalListener {
     }
 
     /**
-     * Begins to deliver without a state log; to be called once.
+     * Starts delivery without a state log; to be called once.
      *
      * @deprecated a crash may repeat deliveries; use {@link #logTo}
      */
@@ -175,7 +175,7 @@ public final class DelayedMessages implements ArrivalListener {
         Objects.requireNonNull(state, "state").adopt(offsets);
     }
 
-    /** Stores how far it had come when the log ended where it is on the disk now. */
+    /** Stores the progress that was recorded at a log offset, once the log is flushed up to there. */
     private void save() {
         if (store.flushedTo() >= seenEnd) {
             boolean unused = write(seen);
@@ -185,10 +185,10 @@ public final class DelayedMessages implements ArrivalListener {
     }
 
     /**
-     * Stores how far it came in the end, or before that when the disk did not take all that was delivered; to be called when
-     * its scheduler has ended and the store is closed.
+     * Stores the final progress, or an earlier one if not all deliveries were flushed. Must be called after the
+     * scheduler has stopped and the store is closed.
      *
-     * @return false when some may be delivered once more
+     * @return false if some messages may be redelivered
      * @deprecated only needed after {@link #start}; a state log writes the progress with its snapshots
      */
     @Deprecated
@@ -209,7 +209,7 @@ public final class DelayedMessages implements ArrivalListener {
             progress.write(offsets);
             return true;
         } catch (IOException failure) {
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.error("storing delay offsets failed; messages would be redelivered after a crash", failure);
             }
             return false;
@@ -253,7 +253,7 @@ public final class DelayedMessages implements ArrivalListener {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Messages that wait. */
+    /** The number of pending delayed messages. */
     public long waiting() {
         long waiting = 0;
         for (DelayLevel level : queues) {
@@ -266,7 +266,7 @@ public final class DelayedMessages implements ArrivalListener {
         return waiting;
     }
 
-    /** The offsets of all levels, as the original's runtime table shows them: {@code next,end}. */
+    /** The offsets of all levels in the format of Apache RocketMQ's runtime table: {@code next,end}. */
     public Map<Integer, String> offsets() {
         Map<Integer, String> offsets = new TreeMap<>();
         for (DelayLevel level : queues) {
@@ -292,14 +292,14 @@ public final class DelayedMessages implements ArrivalListener {
         @Override
         public boolean deliver(DelayLevel level, MessageRecord record) {
             Message message = WaitingRoom.leave(record);
-            // One that was deleted since may be there anew, and is to have nothing of the old one.
+            // A deleted topic may have been recreated, and must not receive the old topic's messages.
             boolean isDeleted = message != null && record.physicalOffset() < store.begun(message.topic());
             int count = message == null || isDeleted ? 0 : writeQueues.applyAsInt(message.topic());
             if (message != null && count > 0) {
-                // Its topic may have fewer queues than when it was sent, and nobody reads the others.
+                // The topic may have fewer queues than when the message was sent, and removed queues are not consumed.
                 return append(level, record, message.inQueue(message.queueId() % count));
             }
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.warn(
                         "delayed message not delivered offset=[{}] reason=[{}]",
                         record.physicalOffset(),

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a delayed message into one that waits, and back. Immutable. Source: the original's {@code HookUtils} and {@code
- * ScheduleMessageService}.
+ * The delay topic mapping: moves a delayed message to the delay topic, and back to its own. Immutable. Source: Apache
+ * RocketMQ's {@code HookUtils} and {@code ScheduleMessageService}.
  */
 public final class WaitingRoom {
     private final DelayLevels levels;
@@ -18,7 +18,7 @@ public final class WaitingRoom {
         this.levels = levels;
     }
 
-    /** The message as it waits, when it asks for a delay; any other as it is. */
+    /** Returns a delayed message in the form in which it waits in the delay topic, and any other message unchanged. */
     public Message enter(Message message) {
         int level = levels.of(message.properties());
         if (level == 0 || message.topic().equals(DelayLevels.TOPIC)) {
@@ -32,14 +32,14 @@ public final class WaitingRoom {
         return to(DelayLevels.TOPIC, level - 1, message, properties);
     }
 
-    /** Whether properties ask for a delay. */
+    /** Whether properties request a delay. */
     public boolean isDelayed(String properties) {
         return levels.of(properties) > 0;
     }
 
-    /** The message that a waiting one was; null when it does not say where it belongs. */
+    /** Restores the message from a record of the delay topic; null if it has no valid target topic and queue. */
     static @Nullable Message leave(MessageRecord waiting) {
-        // The original took zeros, which the store refuses.
+        // Apache RocketMQ accepts NUL characters, which the store rejects.
         Map<String, String> properties =
                 MessageProperties.parse(waiting.properties().replace("\0", ""));
         String topic = properties.get(MessageProperties.REAL_TOPIC);

@@ -1,4 +1,4 @@
-/** Messages that are to come later: they wait in a topic of their own, one queue for each delay level. */
+/** Delayed messages. They wait in their own topic, with one queue for each delay level. */
 @NullMarked
 package io.pharos.broker.delay;
 

@@ -85,7 +85,7 @@ final class GroupState implements StateComponent {
         return current.weight;
     }
 
-    /** Takes the table that the file holds. */
+    /** Sets the table that was loaded from the file. */
     void load(GroupTable table) {
         set(table, table.dataVersion());
         synchronized (fileLock) {
@@ -101,7 +101,7 @@ final class GroupState implements StateComponent {
         byName.keySet().retainAll(table.groups().keySet());
     }
 
-    /** Takes another replica's table. */
+    /** Replaces the table with another replica's. */
     void replace(GroupTable table) throws IOException {
         set(table, current.number.next(clock.wallMillis()));
         persist();

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * its method returns. In a broker it is a commit log record and the file is a snapshot ({@link #logTo}). Thread-safe.
  */
 public final class Groups {
-    private static final int MOST_CHARACTERS = 120;
-    private static final int MOST_OTHERS = 65_536;
+    private static final int MAX_NAME_LENGTH = 120;
+    private static final int MAX_UNKNOWN_SETTINGS_LENGTH = 65_536;
     private static final String EXTRA_CHARACTERS = "%|_-";
 
-    /** Groups of the original's own tools. Source: its {@code SubscriptionGroupManager}. */
+    /** The groups of Apache RocketMQ's own tools. Source: its {@code SubscriptionGroupManager}. */
     private static final List<String> BUILT_IN = List.of(
             "TOOLS_CONSUMER",
             "FILTERSRV_CONSUMER",
@@ -48,7 +48,7 @@ public final class Groups {
 
     private final TableQuota quota;
     private volatile boolean autoCreate;
-    private final Object writing = new Object();
+    private final Object writeLock = new Object();
     private final GroupState state;
     private volatile @Nullable ChangeLog changeLog;
 
@@ -60,23 +60,23 @@ public final class Groups {
     }
 
     /**
-     * What became of a group.
+     * A change to a group.
      *
-     * @param before null when it is new
+     * @param before null if the group is new
      */
     public record Change(@Nullable GroupConfig before, GroupConfig after) {}
 
     /**
-     * Loads the table and adds the groups of the original's tools.
+     * Loads the table and adds the groups of Apache RocketMQ's tools.
      *
-     * @param autoCreate whether a group is created when somebody consumes with it
-     * @throws IOException when there are files and none can be read: groups are not forgotten silently
+     * @param autoCreate whether a group is created when a consumer uses it
+     * @throws IOException if files exist but none is readable, so that groups are never lost silently
      */
     public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock) throws IOException {
         return open(path, autoCreate, files, clock, TableQuota.UNLIMITED);
     }
 
-    /** The same with a limit on the table's growth. */
+    /** Loads the table with a limit on its growth. */
     public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota)
             throws IOException {
         TableFile file = new TableFile(path, GroupTable::decode, files);
@@ -108,12 +108,12 @@ public final class Groups {
         }
     }
 
-    /** Whether a group is the original's own. */
+    /** Whether a group is one of Apache RocketMQ's system groups. */
     public boolean isSystem(String group) {
         return BUILT_IN.contains(group) || group.startsWith("CID_RMQ_SYS_");
     }
 
-    /** A group; null when there is none of that name. */
+    /** Returns a group, or null if it does not exist. */
     public @Nullable GroupConfig find(String group) {
         return state.find(group);
     }
@@ -124,12 +124,13 @@ public final class Groups {
     }
 
     /**
-     * Creates those groups that are not there, with the defaults and in one write.
+     * Creates the missing groups with default settings, in one write.
      *
-     * @throws RequestFailed 26 when one may not be created, 1 when they could not be stored; nothing has changed then
+     * @throws RequestFailed with code 26 if one may not be created, or 1 if they could not be stored; nothing has
+     *     changed then
      */
     public void createAll(Collection<String> names) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             Map<String, GroupConfig> changed = new TreeMap<>();
             for (String name : names) {
                 if (find(name) == null) {
@@ -138,15 +139,15 @@ public final class Groups {
                 }
             }
             ChangeLog log = changeLog;
-            String what = changed.size() + " groups";
+            String subject = changed.size() + " groups";
             GroupState.Delta delta = new GroupState.Delta(changed, Map.of(), List.of());
             if (changed.isEmpty()) {
                 return;
             } else if (log == null || log.isWritable()) {
-                store(what, delta);
+                store(subject, delta);
             } else {
                 // Consumers send heartbeats to slaves too, and may reach one before the master.
-                store(what, delta, () -> {
+                store(subject, delta, () -> {
                     state.change(delta);
                     log.changedLocally();
                 });
@@ -154,20 +155,20 @@ public final class Groups {
         }
     }
 
-    /** Says whether a group is created when somebody consumes with it, from now on. */
+    /** Sets whether a group is created when a consumer uses it. */
     public void autoCreate(boolean on) {
         autoCreate = on;
     }
 
-    /** Whether a group that is not there may be created by being used. */
+    /** Whether a missing group may be created on first use. */
     public boolean mayCreate(String group) {
         return autoCreate || isSystem(group);
     }
 
     /**
-     * Refuses a group that using it would not create.
+     * Checks that a group may be created on first use.
      *
-     * @throws RequestFailed 26 naming what is wrong with its name, or that nothing is created here
+     * @throws RequestFailed with code 26 if its name is invalid or automatic creation is off
      */
     public void checkCreatable(String group) {
         if (!mayCreate(group)) {
@@ -182,7 +183,7 @@ public final class Groups {
         }
     }
 
-    /** Whether the members of a group want to be told of each other. */
+    /** Whether the members of a group get rebalance notifications. */
     public boolean isNotified(String group) {
         GroupConfig config = find(group);
         return config == null || config.notifyConsumerIdsChangedEnable();
@@ -209,11 +210,12 @@ public final class Groups {
     }
 
     /**
-     * Creates groups or changes them, all or none. Members that are not understood here stay unless they are given anew.
+     * Creates or changes groups atomically. Fields that this broker does not know are kept unless they are given again.
      *
-     * @param wanted their attributes are changes, see {@link AttributeChanges}
-     * @return what has changed; a group that was as wanted before has not
-     * @throws RequestFailed 29 naming what is wrong with one, 1 when it could not be stored; nothing has changed then
+     * @param wanted the groups, whose attributes are changes; see {@link AttributeChanges}
+     * @return the changes; a group that already had the requested settings is omitted
+     * @throws RequestFailed with code 29 for an invalid group, or 1 if the change could not be stored; nothing has
+     *     changed then
      */
     public List<Change> putAll(List<GroupConfig> wanted) {
         return putAll(wanted, changes -> {});
@@ -227,7 +229,7 @@ public final class Groups {
     public List<Change> putAll(List<GroupConfig> wanted, Consumer<List<Change>> approval) {
         wanted.forEach(Groups::check);
         List<Change> changes = new ArrayList<>();
-        synchronized (writing) {
+        synchronized (writeLock) {
             Map<String, GroupConfig> changed = new TreeMap<>();
             for (GroupConfig group : wanted) {
                 GroupConfig before = changed.getOrDefault(group.name(), find(group.name()));
@@ -259,9 +261,9 @@ public final class Groups {
     private static void check(GroupConfig group) {
         String fault = faultOf(group.name());
         int size = group.others().values().stream().mapToInt(String::length).sum();
-        if (fault == null && size > MOST_OTHERS) {
+        if (fault == null && size > MAX_UNKNOWN_SETTINGS_LENGTH) {
             fault = "group [" + group.name() + "] has " + size + " characters of settings that this broker does not"
-                    + " understand; it keeps " + MOST_OTHERS + " at most";
+                    + " understand; it keeps " + MAX_UNKNOWN_SETTINGS_LENGTH + " at most";
         }
         if (fault == null && (group.retryQueueNums() < 0 || group.retryQueueNums() > Topics.MOST_QUEUES)) {
             fault = "group [" + group.name() + "] has the retryQueueNums " + group.retryQueueNums() + "; 0 to "
@@ -273,13 +275,13 @@ public final class Groups {
     }
 
     /**
-     * Deletes a group and what it was forbidden.
+     * Deletes a group and its read restrictions.
      *
-     * @return as it was; null when there is none
-     * @throws RequestFailed 1 when that could not be stored; it is still there then
+     * @return the deleted group; null if it did not exist
+     * @throws RequestFailed with code 1 if the deletion could not be stored; the group still exists then
      */
     public @Nullable GroupConfig delete(String group) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             GroupConfig before = find(group);
             // A slave may have created the group for a heartbeat.
             if (before != null || changeLog != null || table().forbidden().containsKey(group)) {
@@ -292,13 +294,13 @@ public final class Groups {
     }
 
     /**
-     * Says whether a group may read a topic from now on.
+     * Sets whether a group may read a topic.
      *
-     * @return whether it was another way before
-     * @throws RequestFailed 1 when that could not be stored; nothing has changed then
+     * @return whether the setting has changed
+     * @throws RequestFailed with code 1 if the change could not be stored; nothing has changed then
      */
     public boolean setReadable(String group, String topic, boolean readable) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             if (mayRead(group, topic) == readable) {
                 requireSettled();
                 return false;
@@ -315,12 +317,12 @@ public final class Groups {
     }
 
     /**
-     * Forgets who may not read a topic that was deleted: another one of its name is another topic.
+     * Removes the read restrictions on a deleted topic, so that they do not apply to a new topic of the same name.
      *
-     * @throws RequestFailed 1 when that could not be stored
+     * @throws RequestFailed with code 1 if the change could not be stored
      */
     public void forgetTopic(String topic) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             Map<String, Map<String, Integer>> forbidden = new TreeMap<>();
             table().forbidden().forEach((group, topics) -> {
                 if (topics.containsKey(topic)) {
@@ -342,26 +344,26 @@ public final class Groups {
         return bits == null || (bits & Permission.READ) == 0;
     }
 
-    /** Why a name is no group's; null when it may be one. Source: the original's {@code TopicValidator.validateGroup}. */
+    /** Returns why a group name is invalid, or null. Source: Apache RocketMQ's {@code TopicValidator.validateGroup}. */
     public static @Nullable String faultOf(String group) {
-        if (group.isBlank() || group.length() > MOST_CHARACTERS) {
-            return "group [" + Quoted.bounded(group) + "] must have 1 to " + MOST_CHARACTERS + " characters";
+        if (group.isBlank() || group.length() > MAX_NAME_LENGTH) {
+            return "group [" + Quoted.bounded(group) + "] must have 1 to " + MAX_NAME_LENGTH + " characters";
         }
         boolean legal = group.chars()
                 .allMatch(c -> (c < 128 && Character.isLetterOrDigit(c)) || EXTRA_CHARACTERS.indexOf(c) >= 0);
         return legal ? null : "group [" + Quoted.bounded(group) + "] may only have the characters a-z A-Z 0-9 % | _ -";
     }
 
-    private void store(String what, GroupState.Delta delta) {
+    private void store(String subject, GroupState.Delta delta) {
         ChangeLog log = changeLog;
-        store(what, delta, log == null ? () -> state.writeThrough(delta) : () -> log.commit(delta.encode()));
+        store(subject, delta, log == null ? () -> state.writeThrough(delta) : () -> log.commit(delta.encode()));
     }
 
-    private void store(String what, GroupState.Delta delta, TableFile.Writing writing) {
+    private void store(String subject, GroupState.Delta delta, TableFile.Writing writing) {
         List<String> added =
                 delta.groups().keySet().stream().filter(name -> !contains(name)).toList();
         int size = all().size();
-        quota.check(what, "groups", size, state.weight(), added);
-        TableFile.change(what, "groups", size, size + added.size(), writing);
+        quota.check(subject, "groups", size, state.weight(), added);
+        TableFile.change(subject, "groups", size, size + added.size(), writing);
     }
 }

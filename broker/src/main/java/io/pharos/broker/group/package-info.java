@@ -1,4 +1,4 @@
-/** The subscription groups of the broker, kept in the original's {@code subscriptionGroup.json}. */
+/** The subscription groups of the broker, kept in Apache RocketMQ's {@code subscriptionGroup.json}. */
 @NullMarked
 package io.pharos.broker.group;
 

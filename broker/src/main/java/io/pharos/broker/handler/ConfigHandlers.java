@@ -21,38 +21,38 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shows and updates the configuration. Who must act on a change hears of it from the {@link ConfigStore}. */
+/** Shows and updates the configuration. The {@link ConfigStore} notifies the components that must apply a change. */
 public final class ConfigHandlers {
     private final ConfigStore<?> config;
     private final Updater updater;
-    private final Supplier<CompletionStage<@Nullable Void>> announced;
+    private final Supplier<CompletionStage<@Nullable Void>> registered;
 
     /**
      * Creates the handlers.
      *
-     * @param announced completes when the name servers know of the changes so far; updates are answered then
+     * @param registered completes when the name servers have all changes so far; the response to an update waits for it
      */
-    public ConfigHandlers(ConfigStore<?> config, Supplier<CompletionStage<@Nullable Void>> announced) {
-        this(config, config::update, announced);
+    public ConfigHandlers(ConfigStore<?> config, Supplier<CompletionStage<@Nullable Void>> registered) {
+        this(config, config::update, registered);
     }
 
     /** Creates the handlers of a broker that shares its settings with its group. Not part of the public API. */
     public ConfigHandlers(
-            ConfigStore<?> config, GroupSettings group, Supplier<CompletionStage<@Nullable Void>> announced) {
-        this(config, group::update, announced);
+            ConfigStore<?> config, GroupSettings group, Supplier<CompletionStage<@Nullable Void>> registered) {
+        this(config, group::update, registered);
     }
 
     private ConfigHandlers(
-            ConfigStore<?> config, Updater updater, Supplier<CompletionStage<@Nullable Void>> announced) {
+            ConfigStore<?> config, Updater updater, Supplier<CompletionStage<@Nullable Void>> registered) {
         this.config = config;
         this.updater = updater;
-        this.announced = announced;
+        this.registered = registered;
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param admin for what blocks on the disk
+     * @param admin runs the requests that block on disk I/O
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, GetBrokerConfig.SPEC, answering((request, on) -> show()))
@@ -60,7 +60,7 @@ public final class ConfigHandlers {
     }
 
     private interface Updater {
-        void update(String properties, Who who, Map<String, ConfigKey<?>> aliases);
+        void update(String properties, Who caller, Map<String, ConfigKey<?>> aliases);
     }
 
     private Reply show() {
@@ -75,6 +75,6 @@ public final class ConfigHandlers {
                 StandardCharsets.UTF_8.decode(request.body().duplicate()).toString(),
                 Who.of(exchange),
                 Map.of(ServerKeys.LISTEN_PORT.name(), BrokerKeys.ADVERTISED_PORT));
-        return announced.get().thenApply(told -> Reply.OK);
+        return registered.get().thenApply(done -> Reply.OK);
     }
 }

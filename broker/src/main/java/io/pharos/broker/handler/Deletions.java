@@ -21,30 +21,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes topics and groups out of the broker with all that belongs to them, so that another one of the name begins anew.
- * Thread-safe; waits for the disk.
+ * Deletes topics and groups with all their state, so that a new one of the same name starts empty. Thread-safe; blocks
+ * on disk I/O.
  *
- * <p>The topic or group goes first, so that nothing more comes to what is deleted after it. Where a step fails, deleting it
- * once more does the rest.
+ * <p>The topic or group itself is deleted first, so that nothing is added to the state that is deleted afterwards. If a
+ * step fails, repeating the deletion completes it.
  */
 public final class Deletions {
     private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
 
-    /** Queues of the original's light topics, which have no settings of their own. */
-    private static final String LIGHT = "%LMQ%";
+    /** The prefix of Apache RocketMQ's light message queues, which have no topic configuration. */
+    private static final String LMQ_PREFIX = "%LMQ%";
 
     private final Topics topics;
     private final Groups groups;
     private final Offsets offsets;
     private final Statistics statistics;
     private final MessageStore store;
-    private final Consumer<String> gone;
+    private final Consumer<String> onRemoved;
     private final boolean separatesUsers;
 
     /**
-     * Deletes from these.
+     * Creates the service.
      *
-     * @param gone is given a topic as soon as nobody finds its queues
+     * @param onRemoved receives a topic as soon as its queues are unreachable
      */
     public Deletions(
             Topics topics,
@@ -52,18 +52,18 @@ public final class Deletions {
             Offsets offsets,
             Statistics statistics,
             MessageStore store,
-            Consumer<String> gone) {
-        this(topics, groups, offsets, statistics, store, gone, false);
+            Consumer<String> onRemoved) {
+        this(topics, groups, offsets, statistics, store, onRemoved, false);
     }
 
-    /** The same for a broker that may have access control. */
+    /** Creates the service for a broker that may have access control. */
     public Deletions(
             Topics topics,
             Groups groups,
             Offsets offsets,
             Statistics statistics,
             MessageStore store,
-            Consumer<String> gone,
+            Consumer<String> onRemoved,
             boolean separatesUsers) {
         this.separatesUsers = separatesUsers;
         this.topics = topics;
@@ -71,28 +71,28 @@ public final class Deletions {
         this.offsets = offsets;
         this.statistics = statistics;
         this.store = store;
-        this.gone = gone;
+        this.onRemoved = onRemoved;
     }
 
     /**
-     * Deletes a topic, its queues, all groups' offsets in it, and the topics that hold nothing but its retries.
+     * Deletes a topic, its queues, all groups' offsets in it, and the retry topics that serve only this topic.
      *
-     * @return as it was; null when there was none
-     * @throws RequestFailed 1 when not all of it could be deleted
+     * @return the deleted topic; null if it did not exist
+     * @throws RequestFailed with code 1 if the deletion is incomplete
      */
     @Nullable
     TopicConfig topic(String topic) {
-        Set<String> retries = retriesOfAlone(topic);
-        TopicConfig before = only(topic);
-        retries.forEach(this::only);
+        Set<String> retries = popRetryTopicsOf(topic);
+        TopicConfig before = deleteOne(topic);
+        retries.forEach(this::deleteOne);
         return before;
     }
 
     /**
-     * Topics of messages that consumers popped and could do nothing with. Source of the names: the original's {@code
-     * KeyBuilder}; of the older one it is not certain whose it is, as it may be that of another group's plain retries.
+     * Returns the pop retry topics of a topic. Source of the names: Apache RocketMQ's {@code KeyBuilder}. The older
+     * form is ambiguous, because it may also be the plain retry topic of another group.
      */
-    private Set<String> retriesOfAlone(String topic) {
+    private Set<String> popRetryTopicsOf(String topic) {
         Set<String> retries = new TreeSet<>();
         for (String group : offsets.groupsOf(topic)) {
             retries.add(Names.RETRY + group + "+" + topic);
@@ -106,14 +106,14 @@ public final class Deletions {
         return retries;
     }
 
-    private @Nullable TopicConfig only(String topic) {
+    private @Nullable TopicConfig deleteOne(String topic) {
         TopicConfig before = topics.delete(topic);
         if (before != null) {
             store.beginAnew(topic);
         }
         try {
             store.deleteQueues(topic, () -> {
-                gone.accept(topic);
+                onRemoved.accept(topic);
                 offsets.deleteTopic(topic);
             });
         } catch (IOException | UncheckedIOException failure) {
@@ -125,10 +125,10 @@ public final class Deletions {
     }
 
     /**
-     * Deletes a group, its offsets in all topics and its retries. Its dead letters stay: they are for people.
+     * Deletes a group, its offsets in all topics and its retries. Its dead letters are kept for operators.
      *
-     * @return as it was; null when there was none
-     * @throws RequestFailed 1 when not all of it could be deleted
+     * @return the deleted group; null if it did not exist
+     * @throws RequestFailed with code 1 if the deletion is incomplete
      */
     @Nullable
     GroupConfig group(String group) {
@@ -158,26 +158,27 @@ public final class Deletions {
         topics.all().keySet().stream()
                 .filter(topic -> topic.equals(retry) || topic.startsWith(retry + "+"))
                 .toList()
-                .forEach(this::only);
+                .forEach(this::deleteOne);
     }
 
     /**
-     * Deletes the queues of topics that are not there any more.
+     * Deletes the queues of topics that no longer exist.
      *
-     * @return their names
-     * @throws RequestFailed 1 when not all of them could be deleted
+     * @return the names of those topics
+     * @throws RequestFailed with code 1 if not all could be deleted
      */
     Set<String> leftovers() {
         Set<String> leftovers = new TreeSet<>(store.topics());
-        leftovers.removeIf(topic -> topics.find(topic) != null || topics.isSystem(topic) || topic.startsWith(LIGHT));
-        leftovers.forEach(this::only);
+        leftovers.removeIf(
+                topic -> topics.find(topic) != null || topics.isSystem(topic) || topic.startsWith(LMQ_PREFIX));
+        leftovers.forEach(this::deleteOne);
         return leftovers;
     }
 
-    private static RequestFailed unfinished(String what, Exception failure) {
-        LOG.error("deletion not finished what=[{}]", what, failure);
+    private static RequestFailed unfinished(String subject, Exception failure) {
+        LOG.error("deletion not finished what=[{}]", subject, failure);
         return new RequestFailed(
                 ResponseCode.SYSTEM_ERROR,
-                what + " is deleted, but not all that belongs to it: see the broker's log, and delete it again");
+                subject + " is deleted, but not all that belongs to it: see the broker's log, and delete it again");
     }
 }

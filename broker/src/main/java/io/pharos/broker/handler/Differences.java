@@ -9,19 +9,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Settings as an audit line shows them: those that differ, in the words of the tools. */
+/** Formats changed settings for an audit line, with the names that the tools use. */
 final class Differences {
     private Differences() {}
 
-    /** What a topic has otherwise than another; all of it when there is no other. */
+    /** Lists the settings in which a topic differs from another, or all of them if there is no other. */
     static String of(@Nullable TopicConfig topic, @Nullable TopicConfig other) {
-        return text(members(topic), members(other));
+        return text(fields(topic), fields(other));
     }
 
-    /** What a group has otherwise than another, or than a new one has when there is no other. */
+    /** Lists the settings in which a group differs from another, or from the defaults if there is no other. */
     static String of(@Nullable GroupConfig group, @Nullable GroupConfig other) {
-        Map<String, Object> mine = members(group);
-        String text = text(mine, members(group != null && other == null ? GroupConfig.of(group.name()) : other));
+        Map<String, Object> mine = fields(group);
+        String text = text(mine, fields(group != null && other == null ? GroupConfig.of(group.name()) : other));
         return text.isEmpty() ? "defaults" : text;
     }
 
@@ -29,42 +29,42 @@ final class Differences {
         return mine.isEmpty()
                 ? "nothing"
                 : mine.entrySet().stream()
-                        .filter(member -> !Objects.equals(member.getValue(), others.get(member.getKey())))
-                        .map(member -> member.getKey() + "=" + member.getValue())
+                        .filter(field -> !Objects.equals(field.getValue(), others.get(field.getKey())))
+                        .map(field -> field.getKey() + "=" + field.getValue())
                         .collect(Collectors.joining(" "));
     }
 
-    private static Map<String, Object> members(@Nullable TopicConfig topic) {
-        Map<String, Object> members = new LinkedHashMap<>();
+    private static Map<String, Object> fields(@Nullable TopicConfig topic) {
+        Map<String, Object> fields = new LinkedHashMap<>();
         if (topic != null) {
-            members.put("readQueueNums", topic.readQueues());
-            members.put("writeQueueNums", topic.writeQueues());
-            members.put("perm", topic.permission());
-            members.put("order", topic.order());
-            members.put("topicSysFlag", topic.sysFlag());
-            members.put("topicFilterType", topic.filterType());
-            members.put("attributes", new TreeMap<>(topic.attributes()));
+            fields.put("readQueueNums", topic.readQueues());
+            fields.put("writeQueueNums", topic.writeQueues());
+            fields.put("perm", topic.permission());
+            fields.put("order", topic.order());
+            fields.put("topicSysFlag", topic.sysFlag());
+            fields.put("topicFilterType", topic.filterType());
+            fields.put("attributes", new TreeMap<>(topic.attributes()));
         }
-        return members;
+        return fields;
     }
 
-    private static Map<String, Object> members(@Nullable GroupConfig group) {
-        Map<String, Object> members = new LinkedHashMap<>();
+    private static Map<String, Object> fields(@Nullable GroupConfig group) {
+        Map<String, Object> fields = new LinkedHashMap<>();
         if (group != null) {
-            members.put("consumeEnable", group.consumeEnable());
-            members.put("consumeBroadcastEnable", group.consumeBroadcastEnable());
-            members.put("consumeMessageOrderly", group.consumeMessageOrderly());
-            members.put("retryQueueNums", group.retryQueueNums());
-            members.put("retryMaxTimes", group.retryMaxTimes());
-            members.put("notifyConsumerIdsChangedEnable", group.notifyConsumerIdsChangedEnable());
-            members.put("consumeTimeoutMinute", group.consumeTimeoutMinute());
-            members.put("consumeFromMinEnable", group.consumeFromMinEnable());
-            members.put("brokerId", group.brokerId());
-            members.put("whichBrokerWhenConsumeSlowly", group.whichBrokerWhenConsumeSlowly());
-            members.put("groupSysFlag", group.groupSysFlag());
-            members.put("attributes", new TreeMap<>(group.attributes()));
-            members.putAll(group.others());
+            fields.put("consumeEnable", group.consumeEnable());
+            fields.put("consumeBroadcastEnable", group.consumeBroadcastEnable());
+            fields.put("consumeMessageOrderly", group.consumeMessageOrderly());
+            fields.put("retryQueueNums", group.retryQueueNums());
+            fields.put("retryMaxTimes", group.retryMaxTimes());
+            fields.put("notifyConsumerIdsChangedEnable", group.notifyConsumerIdsChangedEnable());
+            fields.put("consumeTimeoutMinute", group.consumeTimeoutMinute());
+            fields.put("consumeFromMinEnable", group.consumeFromMinEnable());
+            fields.put("brokerId", group.brokerId());
+            fields.put("whichBrokerWhenConsumeSlowly", group.whichBrokerWhenConsumeSlowly());
+            fields.put("groupSysFlag", group.groupSysFlag());
+            fields.put("attributes", new TreeMap<>(group.attributes()));
+            fields.putAll(group.others());
         }
-        return members;
+        return fields;
     }
 }

@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 
-/** What administrators ask about subscription groups, and how they change them. */
+/** Handles admin requests that query or change subscription groups. */
 public final class GroupHandlers {
     private final Groups groups;
     private final Topics topics;
@@ -49,7 +49,7 @@ public final class GroupHandlers {
         this(groups, topics, deletions, offsets, clients, ChangePolicy.UNRESTRICTED);
     }
 
-    /** The same with a policy for who creates and changes groups. */
+    /** Creates the handlers with a policy for creating and changing groups. */
     public GroupHandlers(
             Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients, ChangePolicy policy) {
         this.policy = policy;
@@ -61,9 +61,9 @@ public final class GroupHandlers {
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param admin for all of them: they are long or wait for the disk
+     * @param admin runs all of them, because they take long or block on disk I/O
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, CreateGroup.SPEC, answering((request, exchange) -> put(List.of(request.group()), exchange)))

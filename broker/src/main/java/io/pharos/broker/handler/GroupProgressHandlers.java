@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What administrators ask about groups' progress, and how they change it. */
+/** Handles admin requests that query or change the progress of groups. */
 public final class GroupProgressHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(GroupProgressHandlers.class);
 
@@ -62,9 +62,9 @@ public final class GroupProgressHandlers {
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param admin for all of them: they read the disk or write it
+     * @param admin runs all of them, because they read from or write to disk
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, GetConsumeStats.SPEC, answering((request, on) -> stats(request)))
@@ -92,8 +92,8 @@ public final class GroupProgressHandlers {
     }
 
     private Reply correction(QueryCorrectionOffset request) {
-        Set<String> left = new TreeSet<>(split(request.filterGroups(), ","));
-        SortedMap<Integer, Long> lowest = new TreeMap<>(reports.lowest(request.topic(), left));
+        Set<String> excluded = new TreeSet<>(split(request.filterGroups(), ","));
+        SortedMap<Integer, Long> lowest = new TreeMap<>(reports.lowest(request.topic(), excluded));
         offsets.of(request.compareGroup(), request.topic())
                 .forEach((queueId, offset) ->
                         lowest.computeIfPresent(queueId, (queue, low) -> low > offset ? (Long) Long.MAX_VALUE : low));
@@ -118,15 +118,15 @@ public final class GroupProgressHandlers {
         SortedMap<Integer, Long> before = offsets.of(request.group(), request.topic());
         SortedMap<Integer, Long> targets =
                 resetter.reset(topic, request.group(), request.queueId(), request.offset(), request.timestamp());
-        String what = request.group() + " of topic " + request.topic();
-        Audit.changed("offsets reset", what, Who.of(exchange), before.toString(), targets.toString());
-        // In full, for whoever has to undo it.
-        LOG.info("offsets before a reset what=[{}] offsets={}", Quoted.bounded(what), before);
-        SortedMap<MessageQueue, Long> answer = new TreeMap<>();
+        String subject = request.group() + " of topic " + request.topic();
+        Audit.changed("offsets reset", subject, Who.of(exchange), before.toString(), targets.toString());
+        // Logged in full, so that an operator can undo the reset.
+        LOG.info("offsets before a reset what=[{}] offsets={}", Quoted.bounded(subject), before);
+        SortedMap<MessageQueue, Long> newOffsets = new TreeMap<>();
         for (Map.Entry<Integer, Long> target : targets.entrySet()) {
-            answer.put(new MessageQueue(request.topic(), identity.name(), target.getKey()), target.getValue());
+            newOffsets.put(new MessageQueue(request.topic(), identity.name(), target.getKey()), target.getValue());
         }
-        return Reply.ok(new ResetOffsets(answer).encode());
+        return Reply.ok(new ResetOffsets(newOffsets).encode());
     }
 
     private Reply copy(CloneGroupOffset request, Exchange exchange) {

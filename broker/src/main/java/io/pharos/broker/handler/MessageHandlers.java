@@ -24,10 +24,10 @@ import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Single messages, by key, tag or id. */
+/** Handles queries for messages by key, tag or id. */
 public final class MessageHandlers {
-    /** Messages looked for by a unique key; the original's {@code defaultQueryMaxNum}. */
-    private static final int UNIQUE_MOST = 32;
+    /** The maximum results of a query by unique key: Apache RocketMQ's {@code defaultQueryMaxNum}. */
+    private static final int MAX_UNIQUE_KEY_RESULTS = 32;
 
     private final MessageStore store;
     private final IntSupplier maxMessages;
@@ -35,22 +35,22 @@ public final class MessageHandlers {
     /**
      * Creates the handlers.
      *
-     * @param most messages that a query finds
+     * @param maxResults the maximum number of messages that a query returns
      */
-    public MessageHandlers(MessageStore store, int most) {
-        this(store, () -> most);
+    public MessageHandlers(MessageStore store, int maxResults) {
+        this(store, () -> maxResults);
     }
 
-    /** The same with a limit that can change at run time. */
+    /** Creates the handlers with a limit that can change at run time. */
     public MessageHandlers(MessageStore store, IntSupplier maxMessages) {
         this.store = store;
         this.maxMessages = maxMessages;
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param admin for what reads the disk
+     * @param admin runs the requests that read from disk
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, QueryMessage.SPEC, answering((request, on) -> reading(() -> byKey(request))))
@@ -71,7 +71,7 @@ public final class MessageHandlers {
                 request.topic(),
                 request.key(),
                 QueryMessage.TAG.equals(request.indexType()),
-                Math.min(maxMessages.getAsInt(), request.unique() ? UNIQUE_MOST : request.maxNum()),
+                Math.min(maxMessages.getAsInt(), request.unique() ? MAX_UNIQUE_KEY_RESULTS : request.maxNum()),
                 request.beginTimestamp(),
                 request.endTimestamp()));
         ExtFields fields = fieldsOf(matches);

@@ -37,19 +37,19 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What consumers ask and tell about their offsets. */
+/** Handles consumers' offset queries and commits. */
 public final class OffsetHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetHandlers.class);
 
     /** Clients wait 5 s for their offset. */
-    private static final Duration BEYOND_PATIENCE = Duration.ofSeconds(7);
+    private static final Duration AFTER_CLIENT_TIMEOUT = Duration.ofSeconds(7);
 
     private static final int MAX_NEW_GROUPS = 10_000;
 
     private final Offsets offsets;
     private final Queues queues;
     private final Directory directory;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Scheduler scheduler;
     private final Clients clients;
 
@@ -59,14 +59,14 @@ public final class OffsetHandlers {
     /**
      * Creates the handlers.
      *
-     * @param noise bounds the log lines of commits that nobody hears the refusal of
-     * @param clients see whose queues are in use
+     * @param logLimiter limits the log lines about rejected commits that get no response
+     * @param clients records which queues are in use
      */
     public OffsetHandlers(
             Offsets offsets,
             Queues queues,
             Directory directory,
-            LogLimiter noise,
+            LogLimiter logLimiter,
             Scheduler scheduler,
             Clients clients) {
         this.scheduler = scheduler;
@@ -74,26 +74,26 @@ public final class OffsetHandlers {
         this.offsets = offsets;
         this.queues = queues;
         this.directory = directory;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param lookups looks into queues that nobody has used since the start
-     * @param admin for what is long
+     * @param lookups opens queues that have not been used since startup
+     * @param admin runs the requests that may take long
      */
     public void enter(RequestTable.Builder table, Executor lookups, Executor admin) {
         Handler<QueryConsumerOffset> query = handingOver(
                 lookups,
-                asked -> queues.isUnopened(asked.topic(), asked.queueId()),
-                (request, on) -> untilKnown(() -> CompletableFuture.completedFuture(offsetOf(request))));
-        table.onEventLoop(QueryConsumerOffset.SPEC, (request, on) -> untilKnown(() -> query.handle(request, on)))
+                queried -> queues.isUnopened(queried.topic(), queried.queueId()),
+                (request, on) -> delayingErrors(() -> CompletableFuture.completedFuture(offsetOf(request))));
+        table.onEventLoop(QueryConsumerOffset.SPEC, (request, on) -> delayingErrors(() -> query.handle(request, on)))
                 .onEventLoop(
                         UpdateConsumerOffset.SPEC,
                         handingOver(
                                 lookups,
-                                said -> queues.isUnopened(said.topic(), said.queueId()),
+                                update -> queues.isUnopened(update.topic(), update.queueId()),
                                 answering(this::update)))
                 .on(
                         admin,
@@ -102,18 +102,18 @@ public final class OffsetHandlers {
     }
 
     /**
-     * Clients of 4.x take any error for "no offset" and go on at the end of the queue; without an answer they ask again. So no
-     * other error than that one is told while they listen.
+     * Delays an unexpected error until the client has timed out. Clients of 4.x treat any error as "no offset" and
+     * resume at the end of the queue, but they retry after a timeout.
      */
-    private CompletionStage<Reply> untilKnown(Supplier<CompletionStage<Reply>> answer) {
+    private CompletionStage<Reply> delayingErrors(Supplier<CompletionStage<Reply>> response) {
         try {
-            return answer.get();
-        } catch (RequestFailed none) {
-            throw none;
-        } catch (RuntimeException unknown) {
+            return response.get();
+        } catch (RequestFailed expected) {
+            throw expected;
+        } catch (RuntimeException unexpected) {
             CompletableFuture<Reply> late = new CompletableFuture<>();
             Scheduler.Cancellation unused =
-                    scheduler.schedule(BEYOND_PATIENCE, () -> late.completeExceptionally(unknown));
+                    scheduler.schedule(AFTER_CLIENT_TIMEOUT, () -> late.completeExceptionally(unexpected));
             return late;
         }
     }
@@ -136,7 +136,7 @@ public final class OffsetHandlers {
                 && end == queues.minOffset(request.topic(), request.queueId())) {
             return found(end);
         }
-        // A queue from which nothing was deleted is young: its group begins with the first message.
+        // A queue from which nothing was deleted is new, so its group starts at the first message.
         if (queues.minOffset(request.topic(), request.queueId()) <= 0
                 && queues.isInMemory(request.topic(), request.queueId(), 0)) {
             return found(0);
@@ -171,7 +171,7 @@ public final class OffsetHandlers {
     private Reply update(UpdateConsumerOffset request, Exchange exchange) {
         try {
             Reply reply = commit(request, exchange);
-            // Who has enough to consume asks for nothing, and still says how far he is.
+            // A consumer whose buffer is full does not pull, but still commits its offset.
             clients.asked(
                     request.consumerGroup(),
                     request.topic(),
@@ -179,7 +179,7 @@ public final class OffsetHandlers {
                     exchange.connection().id());
             return reply;
         } catch (RequestFailed refusal) {
-            if (exchange.command().isOneWay() && noise.allows()) {
+            if (exchange.command().isOneWay() && logLimiter.allows()) {
                 LOG.warn(
                         "commit refused group=[{}] topic=[{}] queue=[{}] offset=[{}] peer=[{}] reason=[{}]",
                         Quoted.bounded(request.consumerGroup()),
@@ -227,11 +227,11 @@ public final class OffsetHandlers {
                         ResponseCode.SYSTEM_ERROR,
                         "offset " + request.commitOffset() + " is stale and was not stored: another client has moved"
                                 + " the group ahead in this queue; to rewind, reset the offset");
-            case RESET_PENDING -> noted("Offset has been previously reset");
+            case RESET_PENDING -> okWithRemark("Offset has been previously reset");
         };
     }
 
-    private static Reply noted(String remark) {
+    private static Reply okWithRemark(String remark) {
         return new Reply(ResponseCode.SUCCESS, remark, ExtFields.EMPTY, Command.NO_BODY);
     }
 }

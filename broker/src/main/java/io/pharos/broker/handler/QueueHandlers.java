@@ -19,7 +19,7 @@ import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RequestTable;
 import java.util.concurrent.Executor;
 
-/** Questions about the ends of queues. None of them creates anything. */
+/** Handles queries about the offset ranges of queues. None of them creates anything. */
 public final class QueueHandlers {
     private final Queues queues;
     private final Directory directory;
@@ -33,23 +33,23 @@ public final class QueueHandlers {
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param lookups for what starting consumers wait for and may read the disk
-     * @param admin for what administrators ask
+     * @param lookups runs the requests of starting consumers that may read from disk
+     * @param admin runs admin requests
      */
     public void enter(RequestTable.Builder table, Executor lookups, Executor admin) {
         table.onEventLoop(
                         GetMaxOffset.SPEC,
                         handingOver(
                                 lookups,
-                                asked -> queues.isUnopened(asked.topic(), asked.queueId()),
+                                query -> queues.isUnopened(query.topic(), query.queueId()),
                                 answering((request, on) -> max(request))))
                 .onEventLoop(
                         GetMinOffset.SPEC,
                         handingOver(
                                 lookups,
-                                asked -> queues.isUnopened(asked.topic(), asked.queueId()),
+                                query -> queues.isUnopened(query.topic(), query.queueId()),
                                 answering((request, on) -> min(request))))
                 .on(lookups, SearchOffsetByTimestamp.SPEC, answering((request, on) -> search(request)))
                 .on(lookups, GetEarliestMsgStoretime.SPEC, answering((request, on) -> earliest(request)))
@@ -70,7 +70,7 @@ public final class QueueHandlers {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "SEARCH_OFFSET_BY_TIMESTAMP: liteTopic[" + Quoted.bounded(lite)
-                            + "] refused: lite topics are not searched by time; leave it out to ask about topic["
+                            + "] refused: lite topics are not searched by time; omit it to query topic["
                             + Quoted.bounded(request.topic()) + "]");
         }
         long offset = queues.offsetByTime(request.topic(), request.queueId(), request.timestamp(), request.lower());
@@ -86,7 +86,7 @@ public final class QueueHandlers {
         return Reply.ok(reports.ends(existing(directory, request.topic())).encode());
     }
 
-    /** The topic, or the original's refusal. */
+    /** Returns a topic, or throws Apache RocketMQ's error for a missing one. */
     static TopicConfig existing(Directory directory, String topic) {
         TopicConfig config = directory.topic(topic);
         if (config == null) {

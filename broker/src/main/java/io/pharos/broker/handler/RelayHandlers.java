@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What administrators want of consumers, whom only the broker can reach. No thread waits for their answers. */
+/** Relays admin requests to consumers, which only the broker can reach. No thread waits for their responses. */
 public final class RelayHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(RelayHandlers.class);
 
-    /** Source: the original's {@code Broker2Client}. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** Source: Apache RocketMQ's {@code Broker2Client}. */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration STATUS_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     private final Clients clients;
     private final MessageStore store;
@@ -62,9 +62,9 @@ public final class RelayHandlers {
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param admin for all of them: they may read the disk
+     * @param admin runs all of them, because they may read from disk
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, ConsumeMessageDirectly.SPEC, (request, exchange) -> consume(request))
@@ -102,16 +102,16 @@ public final class RelayHandlers {
         return member;
     }
 
-    /** Asks a member of a group, and gives its answer as it is. */
+    /** Sends a request to a member of a group, and returns its response unchanged. */
     private static CompletionStage<Reply> relay(Member member, String group, Request request) {
-        return member.connection().call(request, PATIENCE).handle((answer, failure) -> {
-            if (answer == null) {
+        return member.connection().call(request, CALL_TIMEOUT).handle((response, failure) -> {
+            if (response == null) {
                 throw new RequestFailed(
                         ResponseCode.CONSUME_MSG_TIMEOUT,
                         "consumer <" + Quoted.bounded(group) + "> <" + Quoted.bounded(member.clientId())
                                 + "> has not answered: " + failure);
             }
-            return new Reply(answer.code(), answer.remark(), answer.ext(), answer.body());
+            return new Reply(response.code(), response.remark(), response.ext(), response.body());
         });
     }
 
@@ -149,38 +149,36 @@ public final class RelayHandlers {
                     : notOnline(request.group(), wanted);
         }
         SortedMap<String, SortedMap<MessageQueue, Long>> offsets = new ConcurrentSkipListMap<>();
-        GetConsumerStatus question = new GetConsumerStatus(request.topic(), request.group());
-        CompletableFuture<?>[] answers = members.stream()
-                .map(member -> member.connection()
-                        .call(question, STATUS_PATIENCE)
-                        .handle((answer, failure) -> {
-                            take(member.clientId(), answer, failure, offsets);
-                            return true;
-                        }))
+        GetConsumerStatus query = new GetConsumerStatus(request.topic(), request.group());
+        CompletableFuture<?>[] responses = members.stream()
+                .map(member -> member.connection().call(query, STATUS_TIMEOUT).handle((response, failure) -> {
+                    collectStatus(member.clientId(), response, failure, offsets);
+                    return true;
+                }))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(answers)
+        return CompletableFuture.allOf(responses)
                 .thenApply(all -> Reply.ok(new CollectConsumerStatus.Answer(new TreeMap<>(offsets)).encode()));
     }
 
-    /** Who does not answer is left out, which is not the same as being nowhere. */
-    private static void take(
+    /** A client that does not respond is omitted, so that it is not mistaken for one without offsets. */
+    private static void collectStatus(
             String clientId,
-            @Nullable Command answer,
+            @Nullable Command response,
             @Nullable Throwable failure,
             SortedMap<String, SortedMap<MessageQueue, Long>> offsets) {
-        String why = String.valueOf(failure);
-        if (answer != null) {
+        String reason = String.valueOf(failure);
+        if (response != null) {
             try {
-                if (answer.code() == ResponseCode.SUCCESS) {
-                    offsets.put(clientId, CollectConsumerStatus.Answer.decodeClient(answer.body()));
+                if (response.code() == ResponseCode.SUCCESS) {
+                    offsets.put(clientId, CollectConsumerStatus.Answer.decodeClient(response.body()));
                     return;
                 }
-                why = "code " + answer.code();
+                reason = "code " + response.code();
             } catch (RequestFailed unreadable) {
-                why = unreadable.remark();
+                reason = unreadable.remark();
             }
         }
-        LOG.info("no consumer status client=[{}] reason=[{}]", Quoted.bounded(clientId), why);
+        LOG.info("no consumer status client=[{}] reason=[{}]", Quoted.bounded(clientId), reason);
     }
 
     private static RequestFailed notOnline(String group, String clientId) {

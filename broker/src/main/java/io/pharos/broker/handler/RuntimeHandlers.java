@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The question how the broker fares. */
+/** Handles the query for the broker's runtime information. */
 public final class RuntimeHandlers {
     private final RuntimeInfo runtime;
     private final Supplier<Map<String, String>> extensions;
@@ -27,7 +27,7 @@ public final class RuntimeHandlers {
         this.extensions = extensions;
     }
 
-    /** Enters them. */
+    /** Registers the handlers. */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, GetBrokerRuntimeInfo.SPEC, answering((request, on) -> Reply.ok(read().encode())));
     }

@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the broker fares, under the names and in the forms that {@code mqadmin brokerStatus}, {@code clusterList}, dashboards
- * and exporters read. Thread-safe.
+ * The broker's runtime information, with the names and formats that {@code mqadmin brokerStatus}, {@code clusterList},
+ * dashboards and exporters read. Thread-safe.
  *
- * <p>Source: the original's {@code AdminBrokerProcessor.prepareRuntimeInfo}, {@code DefaultMessageStore} and {@code
- * StoreStatsService}, of 5.5.0 and 4.9.7: {@code getTransferedTps} and {@code brokerVersion} are read by tools of 4.9 alone.
- * What is not here is 0: the timer wheel, and queues before sends and pulls, which are answered as they come; only the
- * administrators' requests wait, and theirs is the one capacity there is.
+ * <p>Source: {@code AdminBrokerProcessor.prepareRuntimeInfo}, {@code DefaultMessageStore} and {@code StoreStatsService}
+ * of Apache RocketMQ 5.5.0 and 4.9.7. Only 4.9 tools read {@code getTransferedTps} and {@code brokerVersion}.
+ * Components that Pharos lacks report 0: the timer wheel, and the request queues for sends and pulls, which are served
+ * as they arrive. Only admin requests are queued, so all capacities are that queue's.
  */
 public final class RuntimeInfo {
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeInfo.class);
@@ -47,10 +47,10 @@ public final class RuntimeInfo {
     private final long bootNanos;
 
     /**
-     * Begins with the broker.
+     * Must be created when the broker starts, because it records the boot time.
      *
-     * @param admin runs what administrators ask
-     * @param delays by level, offset of the next delayed message and end of the queue, with a comma between them
+     * @param admin the pool that runs admin requests
+     * @param delays by level, the offset of the next delayed message and the end of the queue, separated by a comma
      */
     public RuntimeInfo(
             Statistics statistics,
@@ -67,19 +67,19 @@ public final class RuntimeInfo {
         bootNanos = clock.monotonicNanos();
     }
 
-    /** All of it, as of now. */
+    /** Returns all current values. */
     public KvTable read() {
         SortedMap<String, String> table = new TreeMap<>();
-        ofTheBroker(table);
-        ofMessages(table, statistics.throughput());
-        ofSends(table, statistics.sendTimes());
-        ofTheDisk(table);
-        ofQueues(table);
+        addBrokerInfo(table);
+        addThroughput(table, statistics.throughput());
+        addSendTimes(table, statistics.sendTimes());
+        addDiskInfo(table);
+        addRequestQueues(table);
         delays.get().forEach((level, offsets) -> table.put("scheduleMessageOffset_" + level, offsets));
         return new KvTable(table);
     }
 
-    private void ofTheBroker(SortedMap<String, String> table) {
+    private void addBrokerInfo(SortedMap<String, String> table) {
         Duration up = Duration.ofNanos(clock.monotonicNanos() - bootNanos);
         table.put("bootTimestamp", Long.toString(bootMillis));
         table.put(
@@ -92,7 +92,7 @@ public final class RuntimeInfo {
         table.put("startAcceptSendRequestTimeStamp", "0");
     }
 
-    private static void ofMessages(SortedMap<String, String> table, Throughput throughput) {
+    private static void addThroughput(SortedMap<String, String> table, Throughput throughput) {
         long put = throughput.put().total();
         long bytes = throughput.putBytes().total();
         table.put("putMessageTimesTotal", Long.toString(put));
@@ -102,14 +102,14 @@ public final class RuntimeInfo {
         table.put("putTps", rates(throughput.put().perSecond()));
         double[] found = throughput.found().perSecond();
         double[] missed = throughput.missed().perSecond();
-        double[] looks = new double[found.length];
-        Arrays.setAll(looks, i -> found[i] + missed[i]);
+        double[] reads = new double[found.length];
+        Arrays.setAll(reads, i -> found[i] + missed[i]);
         table.put("getFoundTps", rates(found));
         table.put("getMissTps", rates(missed));
-        table.put("getTotalTps", rates(looks));
-        String given = rates(throughput.given().perSecond());
-        table.put("getTransferredTps", given);
-        table.put("getTransferedTps", given);
+        table.put("getTotalTps", rates(reads));
+        String delivered = rates(throughput.given().perSecond());
+        table.put("getTransferredTps", delivered);
+        table.put("getTransferedTps", delivered);
         days(table, "msgPutTotal", throughput.putDays());
         days(table, "msgGetTotal", throughput.givenDays());
     }
@@ -124,7 +124,7 @@ public final class RuntimeInfo {
         return Arrays.stream(rates).mapToObj(Double::toString).collect(Collectors.joining(" "));
     }
 
-    private static void ofSends(SortedMap<String, String> table, SendTimes times) {
+    private static void addSendTimes(SortedMap<String, String> table, SendTimes times) {
         table.put("putMessageFailedTimes", Long.toString(times.failed()));
         table.put("putMessageEntireTimeMax", Long.toString(times.longestMillis()));
         table.put("putMessageDistributeTime", times.spread());
@@ -132,13 +132,13 @@ public final class RuntimeInfo {
         table.put("putLatency999", String.format(Locale.ROOT, "%.2f", times.millis(99.9)));
     }
 
-    private void ofTheDisk(SortedMap<String, String> table) {
+    private void addDiskInfo(SortedMap<String, String> table) {
         Path log = store.settings().commitLog();
         Path root = store.settings().root();
-        String logUse = use(log);
+        String logUse = diskUsage(log);
         table.put("commitLogDiskRatio", logUse);
         table.put("commitLogDiskRatio_" + log, logUse);
-        table.put("consumeQueueDiskRatio", use(root));
+        table.put("consumeQueueDiskRatio", diskUsage(root));
         table.put("commitLogDirCapacity", capacity(root));
         table.put("commitLogMinOffset", Long.toString(store.logStart()));
         table.put("commitLogMaxOffset", Long.toString(store.logEnd()));
@@ -146,12 +146,12 @@ public final class RuntimeInfo {
         table.put("remainTransientStoreBufferNumbs", Integer.toString(Integer.MAX_VALUE));
         table.put("earliestMessageTimeStamp", Long.toString(store.earliestTime()));
         table.put("pageCacheLockTimeMills", Long.toString(store.appendingMillis()));
-        // A message is in its queue as soon as it is stored; consumers wait for the disk at most.
+        // A message is in its queue as soon as it is stored. At most, consumers wait for the flush.
         table.put("dispatchBehindBytes", Long.toString(Math.max(0, store.logEnd() - store.readableTo())));
         table.put("dispatchMaxBuffer", "0");
     }
 
-    private void ofQueues(SortedMap<String, String> table) {
+    private void addRequestQueues(SortedMap<String, String> table) {
         String capacity = Integer.toString(admin.capacity());
         for (String lane : LANES) {
             table.put(lane + "ThreadPoolQueueSize", "0");
@@ -170,32 +170,32 @@ public final class RuntimeInfo {
         table.put("timerDequeueTps", "0.0");
     }
 
-    /** The part of a disk that is used, of what this process may use; in whole hundredths, rounded up. */
-    private static String use(Path folder) {
+    /** The used fraction of the disk space that this process may use, rounded up to hundredths. */
+    private static String diskUsage(Path directory) {
         try {
-            FileStore disk = Files.getFileStore(folder);
+            FileStore disk = Files.getFileStore(directory);
             long used = disk.getTotalSpace() - disk.getUnallocatedSpace();
             long all = used + disk.getUsableSpace();
             return Double.toString(all <= 0 ? -1 : Math.ceil(used * 100.0 / all) / 100);
         } catch (IOException unreadable) {
-            LOG.warn("disk use not known folder=[{}]", folder, unreadable);
+            LOG.warn("disk use not known folder=[{}]", directory, unreadable);
             return "-1.0";
         }
     }
 
-    private static String capacity(Path folder) {
+    private static String capacity(Path directory) {
         long[] space = new long[2];
         try {
-            FileStore disk = Files.getFileStore(folder);
+            FileStore disk = Files.getFileStore(directory);
             space[0] = disk.getTotalSpace();
             space[1] = disk.getUnallocatedSpace();
         } catch (IOException unreadable) {
-            LOG.warn("disk capacity not known folder=[{}]", folder, unreadable);
+            LOG.warn("disk capacity not known folder=[{}]", directory, unreadable);
         }
         return "Total : " + bytes(space[0]) + ", Free : " + bytes(space[1]) + ".";
     }
 
-    /** As the original writes sizes: {@code 12 B}, {@code 3.4 KiB}. */
+    /** Formats a size as Apache RocketMQ does: {@code 12 B}, {@code 3.4 KiB}. */
     static String bytes(long bytes) {
         if (bytes < UNIT) {
             return bytes + " B";

@@ -12,7 +12,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.RequestTable;
 import java.util.concurrent.Executor;
 
-/** Questions about what was counted. */
+/** Handles queries for statistics. */
 public final class StatsHandlers {
     private final Statistics statistics;
 
@@ -21,7 +21,7 @@ public final class StatsHandlers {
         this.statistics = statistics;
     }
 
-    /** Enters them. */
+    /** Registers the handlers. */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, ViewBrokerStatsData.SPEC, answering((request, on) -> view(request)));
     }

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** What administrators ask of what is on the disk, and what they want gone from it. */
+/** Handles admin requests that inspect or clean up the store. */
 public final class StoreHandlers {
     private final MessageStore store;
     private final Topics topics;
@@ -38,7 +38,7 @@ public final class StoreHandlers {
     /**
      * Creates the handlers.
      *
-     * @param retention deletes what is older than messages are kept, now; may wait for the disk
+     * @param retention deletes expired messages at once; may block on disk I/O
      */
     public StoreHandlers(MessageStore store, Topics topics, Clients clients, Deletions deletions, Runnable retention) {
         this.store = store;
@@ -49,9 +49,9 @@ public final class StoreHandlers {
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param admin for all of them: they read the disk or write it
+     * @param admin runs all of them, because they read from or write to disk
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, QueryConsumeQueue.SPEC, answering((request, on) -> entries(request)))
@@ -64,17 +64,21 @@ public final class StoreHandlers {
                 .on(admin, CleanUp.LOG, answering((request, on) -> cleanExpired()));
     }
 
-    /** Both go together: a queue lets go of what the log does not have any more. */
+    /** One action serves both requests, because consume queues drop the entries of deleted log segments. */
     private Reply cleanExpired() {
         retention.run();
         return Reply.OK;
     }
 
     private Reply cleanTopics(Exchange exchange) {
-        Set<String> gone = deletions.leftovers();
-        if (!gone.isEmpty()) {
+        Set<String> deleted = deletions.leftovers();
+        if (!deleted.isEmpty()) {
             Audit.changed(
-                    "unused queues deleted", gone.size() + " topics", Who.of(exchange), gone.toString(), "nothing");
+                    "unused queues deleted",
+                    deleted.size() + " topics",
+                    Who.of(exchange),
+                    deleted.toString(),
+                    "nothing");
         }
         return Reply.OK;
     }

@@ -33,40 +33,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What administrators ask about topics, and how they change them. */
+/** Handles admin requests that query or change topics. */
 public final class TopicHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(TopicHandlers.class);
 
     private final ChangePolicy policy;
     private final Topics topics;
     private final Deletions deletions;
-    private final Supplier<CompletionStage<@Nullable Void>> announced;
+    private final Supplier<CompletionStage<@Nullable Void>> registered;
 
     /**
      * Creates the handlers.
      *
-     * @param announced completes when the name servers know of the changes so far; changes are answered then
+     * @param registered completes when the name servers have all changes so far; the response to a change waits for it
      */
-    public TopicHandlers(Topics topics, Deletions deletions, Supplier<CompletionStage<@Nullable Void>> announced) {
-        this(topics, deletions, announced, ChangePolicy.UNRESTRICTED);
+    public TopicHandlers(Topics topics, Deletions deletions, Supplier<CompletionStage<@Nullable Void>> registered) {
+        this(topics, deletions, registered, ChangePolicy.UNRESTRICTED);
     }
 
-    /** The same with a policy for who creates and changes topics. */
+    /** Creates the handlers with a policy for creating and changing topics. */
     public TopicHandlers(
             Topics topics,
             Deletions deletions,
-            Supplier<CompletionStage<@Nullable Void>> announced,
+            Supplier<CompletionStage<@Nullable Void>> registered,
             ChangePolicy policy) {
         this.policy = policy;
         this.topics = topics;
         this.deletions = deletions;
-        this.announced = announced;
+        this.registered = registered;
     }
 
     /**
-     * Enters them.
+     * Registers the handlers.
      *
-     * @param admin for all of them: they are long or wait for the disk
+     * @param admin runs all of them, because they take long or block on disk I/O
      */
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, CreateTopic.SPEC, (request, exchange) -> put(List.of(request.topic()), exchange))
@@ -92,7 +92,7 @@ public final class TopicHandlers {
                     Differences.of(change.before(), after),
                     Differences.of(after, change.before()));
         }
-        return announced.get().thenApply(told -> Reply.OK);
+        return registered.get().thenApply(done -> Reply.OK);
     }
 
     private static void warnIfShrunk(@Nullable TopicConfig before, @Nullable TopicConfig after) {
@@ -118,16 +118,16 @@ public final class TopicHandlers {
         if (before != null) {
             Audit.changed("topic deleted", topic, Who.of(exchange), Differences.of(before, null), "nothing");
         }
-        return announced.get().thenApply(told -> Reply.OK);
+        return registered.get().thenApply(done -> Reply.OK);
     }
 
     private Reply all(GetAllTopicConfig request) {
         TopicTable table = topics.table();
-        GetAllTopicConfig.Answer answer = new GetAllTopicConfig.Answer(
+        GetAllTopicConfig.Answer response = new GetAllTopicConfig.Answer(
                 table.topics().size(),
                 new TopicTable(
                         table.dataVersion(), request.page().of(table.topics(), table.dataVersion()), new TreeMap<>()));
-        return Reply.ok(answer.toExt(), answer.encode());
+        return Reply.ok(response.toExt(), response.encode());
     }
 
     private Reply one(GetTopicConfig request) {

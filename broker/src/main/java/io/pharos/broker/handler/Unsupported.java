@@ -3,14 +3,15 @@ package io.pharos.broker.handler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that tools and peers of the original know and this broker has nothing for: why, and what to do instead. Tools show
- * it, clients go on without. Source of the codes: the original's {@code RequestCode}, of 5.5.0 and 4.9.7.
+ * Explains the requests of Apache RocketMQ's tools and peers that this broker does not support, and what to do instead.
+ * Tools show the text; clients continue without the feature. Source of the codes: {@code RequestCode} of Apache
+ * RocketMQ 5.5.0 and 4.9.7.
  */
 public final class Unsupported {
 
     private Unsupported() {}
 
-    /** Why a request is not supported and what to do instead; null when there is nothing to say of its code. */
+    /** Returns why a request is not supported and what to do instead; null if its code has no explanation. */
     public static @Nullable String reason(int code) {
         String reason = ofMessages(code);
         return reason == null ? ofServers(code) : reason;

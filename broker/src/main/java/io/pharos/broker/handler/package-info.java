@@ -1,4 +1,4 @@
-/** Handlers of requests, one class for each subject; they have their subject by their constructor and know no socket. */
+/** Request handlers, one class per subject. They get their dependencies by constructor and use no sockets. */
 @NullMarked
 package io.pharos.broker.handler;
 

@@ -1,13 +1,16 @@
 package io.pharos.broker.offset;
 
-/** What came of a commit. */
+/** The result of an offset commit. */
 public enum Commit {
-    /** It is the offset of the group now. */
+    /** The offset was stored. */
     TAKEN,
-    /** It was the offset of the group already. */
+    /** The group already had this offset. */
     SAME,
     /** The group has a higher offset, which a forward-only commit does not replace. */
     LOWER,
-    /** A reset waits for the consumer to come for it; what was consumed before that does not count, whoever had the queue then. */
+    /**
+     * A reset is pending until a consumer follows it. Commits for messages consumed before the reset are ignored,
+     * whichever member owned the queue then.
+     */
     RESET_PENDING
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Which topics, groups and subscriptions the broker knows. Thread-safe; never blocks. */
 public interface Directory {
 
-    /** A topic; null when there is none. */
+    /** Returns a topic, or null if it does not exist. */
     @Nullable
     TopicConfig topic(String topic);
 
@@ -18,6 +18,6 @@ public interface Directory {
     /** All configured groups. */
     Collection<String> groups();
 
-    /** The topics that the online members of a group subscribe; empty when nobody is online. */
+    /** The topics that a group's online members subscribe to; empty if no member is online. */
     Set<String> subscribed(String group);
 }

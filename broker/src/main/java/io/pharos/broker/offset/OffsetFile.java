@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table of offsets on the disk: {@code consumerOffset.json}, in the original's shape, and the journal of what has changed
- * since. Blocks on the disk. Callers exclude each other, but for {@link #version}.
+ * The offset table on disk: {@code consumerOffset.json} in Apache RocketMQ's format, and a journal of later changes.
+ * Blocks on disk I/O. Callers must synchronize, except for {@link #version}.
  */
 final class OffsetFile {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetFile.class);
 
-    private static final long MOST_JOURNAL_BYTES = 64L << 20;
+    private static final long MAX_JOURNAL_BYTES = 64L << 20;
 
     private final TableFile table;
     private final OffsetJournal journal;
@@ -32,17 +32,17 @@ final class OffsetFile {
 
     private volatile DataVersion version = DataVersion.NONE;
 
-    /** Whether it was said that the journal takes nothing. */
-    private boolean isJournalShut;
+    /** Whether the last append failed, so that the warning is logged only once. */
+    private boolean isJournalSuspended;
 
     /**
-     * Touches nothing yet.
+     * Does not access the files yet.
      *
      * @param clock stamps the data version
      */
     OffsetFile(Path path, FileOps files, Clock clock) {
         table = new TableFile(path, ConsumerOffsets::decode, files);
-        journal = new OffsetJournal(table.path(), files, MOST_JOURNAL_BYTES);
+        journal = new OffsetJournal(table.path(), files, MAX_JOURNAL_BYTES);
         this.clock = clock;
     }
 
@@ -50,21 +50,21 @@ final class OffsetFile {
         return table.path();
     }
 
-    /** Of the table as it was loaded or written last. */
+    /** The version of the table that was last loaded or written. */
     DataVersion version() {
         return version;
     }
 
-    /** What the next table is to have. */
+    /** The version for the next table. */
     DataVersion nextVersion() {
         return new DataVersion(version.stateVersion(), clock.wallMillis(), version.counter() + 1);
     }
 
     /**
-     * The newest good table; no offsets when there never was one. To be called first.
+     * Loads the newest valid table, or an empty one if none was ever written. Must be called first.
      *
-     * @throws IOException when files are there and none is good: no offset is then not the same as a new group, which
-     *     might begin anew with all messages or leave all out
+     * @throws IOException if files exist but none is valid. Groups must not be treated as new then, because they might
+     *     consume all messages again or skip them all
      */
     ConsumerOffsets load() throws IOException {
         Optional<byte[]> content = table.load("to start without consumer offsets");
@@ -78,15 +78,15 @@ final class OffsetFile {
     }
 
     /**
-     * Hands on what has changed since the table that was loaded, in order.
+     * Replays the changes made after the loaded table, in order.
      *
-     * @return how many entries there are
+     * @return the number of journal entries
      */
     int loadChanges(Consumer<ConsumerOffsets> changes) throws IOException {
         return journal.load(checksum, changes);
     }
 
-    /** Replaces the table, and forgets the changes, which it has. */
+    /** Replaces the table and clears the journal, whose changes the new table includes. */
     void write(ConsumerOffsets offsets) throws IOException {
         byte[] content = offsets.encode();
         table.write(content);
@@ -95,30 +95,31 @@ final class OffsetFile {
         try {
             journal.clear();
         } catch (IOException failure) {
-            // What is in there belongs to the table before, and counts for nothing.
+            // The remaining entries belong to the previous table and are ignored.
             LOG.warn("offset journal not deleted file=[{}]", journal.path(), failure);
         }
     }
 
     /**
-     * Adds changes to the journal. A full one takes nothing until the next table is written, which has them.
+     * Appends changes to the journal. A full journal drops them; the next table that is written includes them.
      *
-     * @return false when the disk refused them, as it may not do the next time
+     * @return false if the write failed, so that a retry may succeed
      */
     boolean append(ConsumerOffsets changes) {
         try {
-            noted(journal.append(checksum, changes), "full");
+            recordOutcome(journal.append(checksum, changes), "full");
             return true;
         } catch (IOException failure) {
-            noted(false, String.valueOf(failure));
+            recordOutcome(false, String.valueOf(failure));
             return false;
         }
     }
 
-    private void noted(boolean taken, String why) {
-        if (!taken && !isJournalShut) {
-            LOG.warn("offset journal write failed, appends are suspended file=[{}] reason=[{}]", journal.path(), why);
+    private void recordOutcome(boolean appended, String reason) {
+        if (!appended && !isJournalSuspended) {
+            LOG.warn(
+                    "offset journal write failed, appends are suspended file=[{}] reason=[{}]", journal.path(), reason);
         }
-        isJournalShut = !taken;
+        isJournalSuspended = !appended;
     }
 }

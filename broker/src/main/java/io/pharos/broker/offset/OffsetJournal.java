@@ -13,19 +13,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has changed since the table of offsets was written, in {@code consumerOffset.journal} beside it. It is never synced:
- * it is there for the end of this process, not for a loss of power. Each entry is a line:
+ * The changes made since the offset table was written, kept next to it in {@code consumerOffset.journal}. It is never
+ * flushed: it protects against a process crash, not a power loss. Callers must synchronize.
  *
- * <pre>
- * 1a2b3c4d 5e6f7a8b {"offsetTable":{"T@G":{0:12}}} LF
- * </pre>
+ * <p>Each entry is a line that ends with LF, such as {@code 1a2b3c4d 5e6f7a8b {"offsetTable":{"T@G":{0:12}}}}.
  *
- * <p>The first number is the CRC32C of the table's bytes, so that nothing is added to another table, such as one that the
- * original has written since; the second that of the rest of the line. Damaged lines, of which the last may be one, count for
- * nothing. Callers exclude each other.
+ * <p>The first number is the CRC32C of the table's bytes, so that the entry is never applied to another table, such as
+ * one that Apache RocketMQ has written since. The second is the CRC32C of the rest of the line. Corrupt lines, such as
+ * an incomplete last line, are ignored.
  */
 final class OffsetJournal {
-    private static final int NUMBER = 9;
+    private static final int CHECKSUM_WIDTH = 9;
 
     private final Path file;
     private final FileOps files;
@@ -33,10 +31,10 @@ final class OffsetJournal {
     private long bytes;
 
     /**
-     * Touches nothing yet.
+     * Does not access the file yet.
      *
-     * @param table file of the table
-     * @param limit bytes that it may have; what is beyond is not taken
+     * @param table the file of the offset table
+     * @param limit the maximum size in bytes; appends beyond it are rejected
      */
     OffsetJournal(Path table, FileOps files, long limit) {
         String name = String.valueOf(table.getFileName()).replaceFirst("\\.json$", "");
@@ -50,10 +48,10 @@ final class OffsetJournal {
     }
 
     /**
-     * Hands on the changes of a table, in order, each as soon as it is read: together they take up several times what the file
-     * does.
+     * Replays a table's changes in order. Each is passed on as soon as it is read, because together they need several
+     * times the file's size in memory.
      *
-     * @return how many there are
+     * @return the number of entries
      */
     int load(int table, Consumer<ConsumerOffsets> changes) throws IOException {
         byte[] content;
@@ -82,15 +80,16 @@ final class OffsetJournal {
         return entries;
     }
 
-    /** The changes that a line has; null when it is damaged or belongs to another table. */
+    /** Returns the changes in a line; null if it is corrupt or belongs to another table. */
     private static @Nullable ByteBuffer bodyOf(ByteBuffer line, int table) {
-        if (line.remaining() <= 2 * NUMBER) {
+        if (line.remaining() <= 2 * CHECKSUM_WIDTH) {
             return null;
         }
-        String numbers =
-                StandardCharsets.US_ASCII.decode(line.slice(0, 2 * NUMBER)).toString();
-        ByteBuffer body = line.slice(2 * NUMBER, line.remaining() - 2 * NUMBER);
-        return numbers.equals(number(table) + number(checksum(body.duplicate()))) ? body : null;
+        String numbers = StandardCharsets.US_ASCII
+                .decode(line.slice(0, 2 * CHECKSUM_WIDTH))
+                .toString();
+        ByteBuffer body = line.slice(2 * CHECKSUM_WIDTH, line.remaining() - 2 * CHECKSUM_WIDTH);
+        return numbers.equals(formatChecksum(table) + formatChecksum(checksum(body.duplicate()))) ? body : null;
     }
 
     private static ConsumerOffsets decoded(ByteBuffer body) {
@@ -101,12 +100,12 @@ final class OffsetJournal {
         }
     }
 
-    /** Adds changes; false when it is full. */
+    /** Appends changes. Returns false if the journal is full. */
     boolean append(int table, ConsumerOffsets changes) throws IOException {
         byte[] body = changes.encode();
-        // The first LF ends what a failure may have left.
-        byte[] start =
-                ("\n" + number(table) + number(checksum(ByteBuffer.wrap(body)))).getBytes(StandardCharsets.US_ASCII);
+        // The leading LF terminates a partial line that a failed write may have left.
+        byte[] start = ("\n" + formatChecksum(table) + formatChecksum(checksum(ByteBuffer.wrap(body))))
+                .getBytes(StandardCharsets.US_ASCII);
         int size = start.length + body.length + 1;
         if (bytes + size > limit) {
             return false;
@@ -118,7 +117,7 @@ final class OffsetJournal {
         return true;
     }
 
-    /** Forgets everything: the table has it. */
+    /** Deletes the journal, once the table includes its changes. */
     void clear() throws IOException {
         if (bytes > 0) {
             files.delete(file);
@@ -126,7 +125,7 @@ final class OffsetJournal {
         }
     }
 
-    private static String number(int value) {
+    private static String formatChecksum(int value) {
         return String.format("%08x ", value);
     }
 

@@ -66,7 +66,7 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
         logId = Long.toHexString(ThreadLocalRandom.current().nextLong());
         master = true;
         // This log may lack messages that consumers have read from another replica, or before a restore.
-        table.forEach((key, progress) -> progress.doubt());
+        table.forEach((key, progress) -> progress.markUnverified());
         List<GroupTopic> keys = List.copyOf(local);
         if (offer(keys)) {
             keys.forEach(local::remove);
@@ -86,7 +86,7 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
     }
 
     private Set<GroupTopic> unreplicated() {
-        Set<GroupTopic> keys = new HashSet<>(offsets.unnoted());
+        Set<GroupTopic> keys = new HashSet<>(offsets.unlogged());
         forgetConfirmed();
         keys.addAll(unconfirmed.keySet());
         return keys;
@@ -127,7 +127,7 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
 
     @Override
     public CompletableFuture<Void> replicate() {
-        return offsets.tryNote() && master && log.isWritable()
+        return offsets.tryLogChanges() && master && log.isWritable()
                 ? log.applied()
                 : CompletableFuture.failedFuture(new IOException("the commit log accepts no offsets"));
     }
@@ -298,7 +298,8 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
             }
             SortedMap<Integer, Long> valid = new TreeMap<>(queues);
             valid.entrySet().removeIf(queue -> queue.getKey() < 0 || queue.getValue() < 0);
-            table.enter(key).follow(valid, entries.resets().getOrDefault(name, new TreeMap<>()), local.contains(key));
+            table.getOrCreate(key)
+                    .follow(valid, entries.resets().getOrDefault(name, new TreeMap<>()), local.contains(key));
         });
         offsets.applied();
     }

@@ -31,16 +31,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far each group is in each queue.
+ * The consumer offsets of all groups.
  *
- * <p>An offset is that of the next message to consume. Commits outlive this process once {@link #note} has seen them, and a
- * loss of power after the next {@link #persist}; the messages of those that are lost are consumed again. Resets, copies and
- * deletions are on disk when their methods return. A group has no offset only where it never committed one: files that
- * cannot be read keep the table from opening. In a broker, changes are commit log records and the file is a snapshot
- * ({@link #logTo}).
+ * <p>An offset is that of the next message to consume. A commit survives a process crash after {@link #note}, and a
+ * power loss after the next {@link #persist}. If a commit is lost, its messages are redelivered. Resets, copies and
+ * deletions are on disk when their methods return. A group has no offset only where it never committed one, because the
+ * table does not open if its files are unreadable. In a broker, changes are commit log records and the file is a
+ * snapshot ({@link #logTo}).
  *
- * <p>Thread-safe. Look-ups and commits wait for the disk only where nobody has used the queue since the start; what writes
- * excludes each other.
+ * <p>Thread-safe. Lookups and commits block on disk I/O only for a queue that has not been used since startup. Writes
+ * are serialized.
  */
 public final class Offsets {
     private static final Logger LOG = LoggerFactory.getLogger(Offsets.class);
@@ -50,14 +50,18 @@ public final class Offsets {
     private final OffsetQuota quota;
     private final ProgressTable table;
 
-    /** Held while the file is written, and by what must be on disk before it can be seen. */
-    private final Object writing = new Object();
+    /** Held while the file is written, and during changes that must be on disk before they become visible. */
+    private final Object writeLock = new Object();
 
-    /** Whether memory may be ahead of the file. Set after a change, cleared before what is written is collected. */
+    /**
+     * Whether memory may be ahead of the file. Set after a change; cleared before the table is collected for a write.
+     */
     private volatile boolean changed;
 
-    /** What the journal does not have yet. Entered after the change, taken out before it is collected. */
-    private final Set<GroupTopic> unnoted = ConcurrentHashMap.newKeySet();
+    /**
+     * The entries that the journal lacks. A key is added after the change, and removed before the entry is collected.
+     */
+    private final Set<GroupTopic> unlogged = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable OffsetState state;
 
@@ -71,32 +75,32 @@ public final class Offsets {
     }
 
     /**
-     * Loads the table, taking over a file that the original wrote.
+     * Loads the table. A file that Apache RocketMQ wrote is accepted.
      *
-     * @param file {@code consumerOffset.json}; its folder is created at the first write
-     * @param bounds asked when somebody asks for an offset or commits one, not before
+     * @param file {@code consumerOffset.json}; its directory is created at the first write
+     * @param bounds not used until an offset is queried or committed
      * @param clock stamps the data version
-     * @param most offsets that are stored, for at most a fifth as many pairs of group and topic;
-     *     what the files have beyond that is taken all the same
-     * @throws IOException when files are there that cannot be read or of which none is good; names file and remedy
+     * @param maxOffsets the maximum number of offsets, for at most a fifth as many pairs of group and topic; files that
+     *     exceed it are still loaded in full
+     * @throws IOException if files exist but are unreadable or all corrupt; the message names the file and the remedy
      */
-    public static Offsets open(Path file, FileOps files, QueueBounds bounds, Clock clock, long most)
+    public static Offsets open(Path file, FileOps files, QueueBounds bounds, Clock clock, long maxOffsets)
             throws IOException {
         OffsetFile source = new OffsetFile(file, files, clock);
-        OffsetQuota quota = new OffsetQuota(most);
+        OffsetQuota quota = new OffsetQuota(maxOffsets);
         Offsets offsets = new Offsets(source, bounds, quota, new ProgressTable(clock, quota));
-        offsets.take(source.load());
-        int noted = source.loadChanges(changes -> {
-            offsets.take(changes);
+        offsets.apply(source.load());
+        int journalEntries = source.loadChanges(changes -> {
+            offsets.apply(changes);
             offsets.changed = true;
         });
-        offsets.table.forEach((key, progress) -> progress.doubt());
+        offsets.table.forEach((key, progress) -> progress.markUnverified());
         offsets.table.count();
         LOG.info(
                 "offsets loaded file=[{}] groupsInTopics=[{}] journalEntries=[{}]",
                 source.path(),
                 offsets.table.size(),
-                noted);
+                journalEntries);
         return offsets;
     }
 
@@ -113,43 +117,43 @@ public final class Offsets {
         return Objects.requireNonNull(state, "state");
     }
 
-    /** The table has changed through a record. */
+    /** Marks the table as changed by a log record. */
     void applied() {
         changed = true;
     }
 
-    private void take(ConsumerOffsets loaded) {
-        take(loaded.offsets(), Progress::replace);
-        take(loaded.resets(), Progress::reset);
+    private void apply(ConsumerOffsets loaded) {
+        apply(loaded.offsets(), Progress::replace);
+        apply(loaded.resets(), Progress::reset);
     }
 
-    private void take(SortedMap<String, SortedMap<Integer, Long>> loaded, Taking taking) {
+    private void apply(SortedMap<String, SortedMap<Integer, Long>> loaded, Update update) {
         for (Map.Entry<String, SortedMap<Integer, Long>> entry : loaded.entrySet()) {
             GroupTopic key = GroupTopic.of(entry.getKey());
-            SortedMap<Integer, Long> possible = new TreeMap<>(entry.getValue());
-            possible.entrySet().removeIf(queue -> queue.getKey() < 0 || queue.getValue() < 0);
-            if (key == null || possible.size() < entry.getValue().size()) {
+            SortedMap<Integer, Long> valid = new TreeMap<>(entry.getValue());
+            valid.entrySet().removeIf(queue -> queue.getKey() < 0 || queue.getValue() < 0);
+            if (key == null || valid.size() < entry.getValue().size()) {
                 LOG.warn("invalid offsets skipped name=[{}]", Quoted.bounded(entry.getKey()));
             }
-            if (key != null && !possible.isEmpty()) {
-                taking.take(table.enter(key), possible);
+            if (key != null && !valid.isEmpty()) {
+                update.apply(table.getOrCreate(key), valid);
             }
         }
     }
 
-    private interface Taking {
-        void take(Progress progress, SortedMap<Integer, Long> queues);
+    private interface Update {
+        void apply(Progress progress, SortedMap<Integer, Long> queues);
     }
 
     /**
-     * Ends the doubt about an offset of an earlier run. One that lies beyond what its queue had at the start is put back there:
-     * the messages up to it were lost with power, and those that have come since would be left out. Found out when somebody
-     * asks, because it opens the queue.
+     * Verifies an offset from an earlier run. An offset after the queue's end at startup is moved back to that end: the
+     * messages up to it were lost in a power failure, and newer messages would be skipped. The check is lazy because it
+     * opens the queue.
      */
-    private Progress settled(GroupTopic key, Progress progress, int queueId) {
-        if (progress.isDoubted(queueId) && bounds.exists(key.topic(), queueId)) {
+    private Progress verified(GroupTopic key, Progress progress, int queueId) {
+        if (progress.isUnverified(queueId) && bounds.exists(key.topic(), queueId)) {
             long end = endAtStart(key.topic(), queueId);
-            progress.settle(queueId, end).ifPresent(offset -> {
+            progress.verify(queueId, end).ifPresent(offset -> {
                 changed(key);
                 LOG.warn(
                         "consumer offset moved back because messages were lost group=[{}] topic=[{}]"
@@ -170,13 +174,15 @@ public final class Offsets {
         return logged == null || logged.mayLackReadMessages() ? bounds.endAtStart(topic, queueId) : Long.MAX_VALUE;
     }
 
-    /** Where a group goes on in a queue; empty when it has no offset there. A reset that waits is its offset. */
+    /**
+     * Returns a group's offset in a queue; empty if it has none. The target of a pending reset counts as its offset.
+     */
     public OptionalLong find(String group, String topic, int queueId) {
         GroupTopic key = new GroupTopic(group, topic);
         Progress progress = table.find(key);
         return progress == null
                 ? OptionalLong.empty()
-                : settled(key, progress, queueId).offset(queueId);
+                : verified(key, progress, queueId).offset(queueId);
     }
 
     /** All offsets of a group in a topic, by queue; a copy. */
@@ -186,17 +192,17 @@ public final class Offsets {
         if (progress == null) {
             return new TreeMap<>();
         }
-        progress.doubted().forEach(queueId -> settled(key, progress, queueId));
+        progress.unverified().forEach(queueId -> verified(key, progress, queueId));
         return progress.offsets();
     }
 
     /**
-     * Moves a group forward in a queue. An offset below that of the oldest message is taken: its messages were deleted
-     * before they could be consumed. A lower one than is known changes nothing, unless the known one lies beyond the end
-     * of the queue, which lost messages.
+     * Advances a group's offset in a queue. An offset before the oldest message is accepted: those messages were
+     * deleted before they were consumed. An offset below the stored one changes nothing, unless the stored one is after
+     * the end of the queue because messages were lost.
      *
-     * @throws RequestFailed 29 for a queue that the topic does not have and for an offset that the queue cannot have, 1 for the
-     *     first of a queue when there is no room for more
+     * @throws RequestFailed with code 29 for a queue that the topic does not have or an impossible offset; with code 1
+     *     for the first offset in a queue when the table is full
      */
     public Commit commit(String group, String topic, int queueId, long offset) {
         return commit(group, topic, queueId, offset, false);
@@ -217,9 +223,9 @@ public final class Offsets {
                     "offset " + offset,
                     queueId,
                     "this broker stores " + quota.usage()
-                            + "; delete groups and topics that nobody uses, or give it more PHAROS_HEAP");
+                            + "; delete unused groups and topics, or give it more PHAROS_HEAP");
         }
-        Commit outcome = settled(key, table.enter(key), queueId).commit(queueId, offset, end, mayRewind);
+        Commit outcome = verified(key, table.getOrCreate(key), queueId).commit(queueId, offset, end, mayRewind);
 
         if (outcome == Commit.TAKEN) {
             changed(key);
@@ -228,10 +234,13 @@ public final class Offsets {
     }
 
     /**
-     * A push consumer goes on where it was before the start. When the queue did not have so much then, messages were lost with
-     * power, and those that have come in their place would be left out: the group is reset to what is known of it. When nothing
-     * is, and the queue is younger than the start, the consumer was at one of a deleted topic if the queue is shorter, or if
-     * the group is remembered to have consumed there: it begins anew.
+     * Checks the offset at which a push consumer resumes after a broker restart. If the queue was shorter at startup,
+     * messages were lost in a power failure and their replacements would be skipped, so the group is reset to its
+     * stored offset.
+     *
+     * <p>If the group has no offset and the queue was created after startup, the consumer may come from a deleted topic
+     * of the same name. It restarts from the first message if the queue is shorter than its offset, or if the group is
+     * known to have consumed the deleted topic.
      */
     public void resume(String group, String topic, int queueId, long offset) {
         GroupTopic key = new GroupTopic(group, topic);
@@ -241,7 +250,7 @@ public final class Offsets {
                             || (progress != null && progress.hadConsumed(queueId, offset)))
                     && endAtStart(topic, queueId) == 0
                     && bounds.exists(topic, queueId)
-                    && table.enter(key).beginAnew(queueId, bounds.minOffset(topic, queueId), offset)) {
+                    && table.getOrCreate(key).restartFromFirst(queueId, bounds.minOffset(topic, queueId), offset)) {
                 changed(key);
                 LOG.info(
                         "consumer of a deleted topic restarts from the beginning group=[{}] topic=[{}]"
@@ -253,11 +262,11 @@ public final class Offsets {
             }
             return;
         }
-        // Whoever was given something since the start has got there in the right way.
+        // A group that has received messages since startup has reached its offset legitimately.
         if ((progress.pull(queueId).isEmpty() || progress.isInherited(queueId))
-                && settled(key, progress, queueId).offset(queueId).orElse(offset) < offset
+                && verified(key, progress, queueId).offset(queueId).orElse(offset) < offset
                 && offset > endAtStart(topic, queueId)
-                && progress.putBack(queueId, offset)) {
+                && progress.rewind(queueId, offset)) {
             changed(key);
             LOG.warn(
                     "consumer moved back because messages were lost group=[{}] topic=[{}] queue=[{}]"
@@ -279,8 +288,8 @@ public final class Offsets {
     }
 
     /**
-     * A consumer has begun where a reset put it. What others of the group consumed before, and commit late, is refused until
-     * all of it was given out again; in memory only.
+     * Records that a consumer has started at the target of a reset. Late commits for messages that other members
+     * consumed earlier are rejected until those messages have been redelivered. That state is in memory only.
      */
     public void followReset(String group, String topic, int queueId) {
         GroupTopic key = new GroupTopic(group, topic);
@@ -292,8 +301,8 @@ public final class Offsets {
     }
 
     /**
-     * One of a group who reads where he likes, as push consumers do not, asks for an offset. When he leaves out what a reset
-     * would have him read again, what he commits counts again.
+     * Records the offset requested by a consumer that can seek (not a push consumer). If it skips messages that an
+     * offset reset would redeliver, its commits are accepted again.
      */
     public void seek(String group, String topic, int queueId, long offset) {
         Progress progress = table.recall(new GroupTopic(group, topic));
@@ -302,11 +311,11 @@ public final class Offsets {
         }
     }
 
-    /** Notes what a group was given to consume from a queue; in memory only, and as far as there is room. */
+    /** Records the range delivered to a group from a queue, in memory only and only if the quota allows it. */
     public void pulled(String group, String topic, int queueId, long offset, long nextOffset) {
         GroupTopic key = new GroupTopic(group, topic);
         if (quota.tryAdd(table.find(key), queueId)) {
-            table.enter(key).pulled(queueId, offset, nextOffset);
+            table.getOrCreate(key).pulled(queueId, offset, nextOffset);
         }
     }
 
@@ -325,49 +334,47 @@ public final class Offsets {
         return pop.finishedAfter(group, topic, queueId, offset);
     }
 
-    /** The next offset that a group will get from a queue; empty when it got nothing since the start or a reset. */
+    /**
+     * The next offset to deliver to a group from a queue; empty if it has received nothing since startup or a reset.
+     */
     public OptionalLong findPulled(String group, String topic, int queueId) {
         Progress progress = table.find(new GroupTopic(group, topic));
         return progress == null ? OptionalLong.empty() : progress.pull(queueId);
     }
 
-    /**
-     * Puts a group back or forward in one queue.
-     *
-     * @throws RequestFailed as {@link #reset(String, String, Map)}
-     */
+    /** Resets a group's offset in one queue. Fails as {@link #reset(String, String, Map)} does. */
     public void reset(String group, String topic, int queueId, long offset) {
         reset(group, topic, Map.of(queueId, offset));
     }
 
     /**
-     * Puts a group back or forward in queues of a topic, in all or none. It waits, through restarts, until it
-     * is followed in each queue; until then commits are refused.
+     * Resets a group's offsets in queues of a topic atomically. In each queue, the reset stays pending until a consumer
+     * follows it, even across restarts. Commits are rejected until then.
      *
      * @param targets offsets by queue
-     * @throws RequestFailed 29 as {@link #commit}, 1 when it could not be stored; nothing is reset then
+     * @throws RequestFailed with code 29 as {@link #commit}, or 1 if it could not be stored; nothing is reset then
      */
     public void reset(String group, String topic, Map<Integer, Long> targets) {
         GroupTopic key = new GroupTopic(group, topic);
         targets.forEach((queueId, offset) -> checkedEnd("reset to", key, queueId, offset));
-        store("reset of " + key.shown(), Map.of(key, new TreeMap<>(targets)), Progress::reset);
+        store("reset of " + key.describe(), Map.of(key, new TreeMap<>(targets)), Progress::reset);
         pop.offsetsReset(group, topic);
     }
 
-    /** Where a reset that waits leads to; empty when none waits. */
+    /** Returns the target of a pending reset; empty if there is none. */
     public OptionalLong findReset(String group, String topic, int queueId) {
         GroupTopic key = new GroupTopic(group, topic);
         Progress progress = table.find(key);
         return progress == null
                 ? OptionalLong.empty()
-                : settled(key, progress, queueId).findReset(queueId);
+                : verified(key, progress, queueId).findReset(queueId);
     }
 
     /**
-     * Gives a group the offsets of another in topics, in place of all that it has there.
+     * Replaces a group's offsets in the given topics with those of another group.
      *
-     * @return number of offsets that were copied; 0 when the source has none
-     * @throws RequestFailed 29 when the names cannot be stored, 1 when the disk refuses; nothing is copied then
+     * @return the number of copied offsets; 0 if the source has none
+     * @throws RequestFailed with code 29 if the names cannot be stored, or 1 if the write fails; nothing is copied then
      */
     public int copy(String from, String to, Collection<String> topics) {
         Map<GroupTopic, SortedMap<Integer, Long>> copies = new HashMap<>();
@@ -384,21 +391,22 @@ public final class Offsets {
         return copies.values().stream().mapToInt(Map::size).sum();
     }
 
-    /** The topics that a group has offsets of. */
+    /** The topics in which a group has offsets. */
     public Set<String> topicsOf(String group) {
         return table.topicsOf(group);
     }
 
-    /** The groups that have offsets of a topic. */
+    /** The groups that have offsets in a topic. */
     public Set<String> groupsOf(String topic) {
         return table.groupsOf(topic);
     }
 
     /**
-     * Forgets a topic, for all groups. Gone from memory when this throws, too. What its consumers still say of it does not
-     * count for a new one of the name, if that comes within a day and before a restart.
+     * Deletes a topic's offsets for all groups. They are removed from memory even if this method throws. Late commits
+     * of its consumers do not apply to a new topic of the same name, if that is created within a day and before a
+     * restart.
      *
-     * @throws UncheckedIOException when it could not be stored, which {@link #persist} will try again
+     * @throws UncheckedIOException if the deletion could not be stored; {@link #persist} tries again
      */
     public void deleteTopic(String topic) {
         // The slaves remove these offsets with the topic, so they go even if the record is refused.
@@ -408,7 +416,10 @@ public final class Offsets {
         delete(() -> table.removeTopic(topic), OffsetState.DELETE_TOPIC, topic);
     }
 
-    /** Forgets a group, in all topics; as {@link #deleteTopic}. With a log, its offsets stay if the record is refused. */
+    /**
+     * Deletes a group's offsets in all topics, as {@link #deleteTopic} does. With a log, they stay if the record is
+     * rejected.
+     */
     public void deleteGroup(String group) {
         pop.forget(group, null);
         delete(() -> table.removeGroup(group), OffsetState.DELETE_GROUP, group);
@@ -420,8 +431,9 @@ public final class Offsets {
                 changed = true;
             }
         };
-        synchronized (writing) {
-            // Also when nothing is left of it here: whoever deletes it again does so because the disk did not take it.
+        synchronized (writeLock) {
+            // Written even if nothing is left in memory, because a repeated deletion may be the retry of a failed
+            // write.
             OffsetState logged = state;
             if (logged == null) {
                 change.run();
@@ -432,20 +444,21 @@ public final class Offsets {
         }
     }
 
-    /** What a slave is given: all offsets, without the resets. */
+    /** Returns all offsets without the resets, for a slave. */
     public ConsumerOffsets all() {
         ConsumerOffsets now = table.collect(file.version());
         return new ConsumerOffsets(now.dataVersion(), now.offsets(), new TreeMap<>());
     }
 
     /**
-     * Writes the table if it changed since it was last written. Blocks on the disk.
+     * Writes the table if it has changed since the last write. Blocks on disk I/O.
      *
-     * @throws UncheckedIOException when it could not be stored; the next call tries again. Names file and reason
+     * @throws UncheckedIOException if the write fails; the message names the file and the reason, and the next call
+     *     tries again
      */
     public void persist() {
         maintain();
-        synchronized (writing) {
+        synchronized (writeLock) {
             if (!changed) {
                 return;
             }
@@ -466,51 +479,51 @@ public final class Offsets {
     /** Forgets long deleted topics, and checks loaded offsets against the queues that are in use. */
     public void maintain() {
         table.forgetOld();
-        settleUsed();
+        verifyOpenQueues();
     }
 
-    /** The next start would take the messages that have come since this one for those that were lost. */
-    private void settleUsed() {
-        table.forEach((key, progress) -> progress.doubted().forEach(queueId -> {
+    /** Otherwise the next startup would mistake the messages stored since this one for those that were lost. */
+    private void verifyOpenQueues() {
+        table.forEach((key, progress) -> progress.unverified().forEach(queueId -> {
             if (!bounds.isUnopened(key.topic(), queueId)) {
-                settled(key, progress, queueId);
+                verified(key, progress, queueId);
             }
         }));
     }
 
     /**
-     * Puts what has changed since the last time where it outlives this process. Writes to the disk without waiting for it.
-     * When that fails, or a table that is seldom written has let the journal grow to 64 MiB, only {@link #persist} counts
-     * until the next one.
+     * Writes the changes since the last call so that they survive a process crash. Does not wait for a flush. If the
+     * write fails, or the journal has reached 64 MiB because the table is rarely written, changes are not durable until
+     * the next {@link #persist}.
      */
     public void note() {
-        if (!unnoted.isEmpty()) {
-            var unused = tryNote();
+        if (!unlogged.isEmpty()) {
+            var unused = tryLogChanges();
         }
     }
 
     /** As {@link #note}, and waits for a concurrent call. False if the changes were refused. */
-    boolean tryNote() {
-        synchronized (writing) {
-            List<GroupTopic> keys = List.copyOf(unnoted);
-            keys.forEach(unnoted::remove);
+    boolean tryLogChanges() {
+        synchronized (writeLock) {
+            List<GroupTopic> keys = List.copyOf(unlogged);
+            keys.forEach(unlogged::remove);
             OffsetState logged = state;
             if (keys.isEmpty()
                     || (logged == null ? file.append(table.collect(keys, DataVersion.NONE)) : logged.offer(keys))) {
                 return true;
             }
-            unnoted.addAll(keys);
+            unlogged.addAll(keys);
             return false;
         }
     }
 
-    Set<GroupTopic> unnoted() {
-        return unnoted;
+    Set<GroupTopic> unlogged() {
+        return unlogged;
     }
 
-    /** Writes the table with changes in it, and makes them in memory when they are on disk. */
-    private void store(String what, Map<GroupTopic, SortedMap<Integer, Long>> changes, Taking taking) {
-        synchronized (writing) {
+    /** Writes the table with the given changes, and applies them in memory once they are on disk. */
+    private void store(String what, Map<GroupTopic, SortedMap<Integer, Long>> changes, Update update) {
+        synchronized (writeLock) {
             OffsetState logged = state;
             ConsumerOffsets now =
                     logged == null ? table.collect(file.nextVersion()) : table.collect(List.of(), DataVersion.NONE);
@@ -523,12 +536,12 @@ public final class Offsets {
                     preview.replace(known.offsets());
                     preview.reset(known.resets());
                 }
-                taking.take(preview, queues);
+                update.apply(preview, queues);
                 offsets.put(key.key(), preview.offsets());
                 resets.put(key.key(), preview.resets());
             });
             resets.values().removeIf(Map::isEmpty);
-            Runnable change = () -> changes.forEach((key, queues) -> taking.take(table.enter(key), queues));
+            Runnable change = () -> changes.forEach((key, queues) -> update.apply(table.getOrCreate(key), queues));
             try {
                 ConsumerOffsets next = new ConsumerOffsets(now.dataVersion(), offsets, resets);
                 if (logged == null) {
@@ -538,7 +551,7 @@ public final class Offsets {
                     logged.commit(next, () -> {
                         change.run();
                         // Commits that were logged while the record waited would undo it on the slaves.
-                        unnoted.addAll(changes.keySet());
+                        unlogged.addAll(changes.keySet());
                     });
                 }
             } catch (IOException failure) {
@@ -550,14 +563,14 @@ public final class Offsets {
         }
     }
 
-    /** Changes are seen before this is set, so that whoever clears it first collects them. */
+    /** Must be called after the change, so that a thread that clears the flag then collects the change. */
     private void changed(GroupTopic key) {
         if (!changed) {
             changed = true;
         }
         OffsetState logged = state;
         if (logged == null || !logged.committedOnSlave(key)) {
-            unnoted.add(key);
+            unlogged.add(key);
         }
     }
 

@@ -31,7 +31,7 @@ final class Progress {
         long pulled = NONE;
 
         /** Whether the offset is from an earlier run, and may cover messages that were lost since. */
-        boolean doubted;
+        boolean unverified;
         /** Whether the offset is from an earlier run or master, and the group has not pulled since. */
         boolean inherited;
 
@@ -46,7 +46,7 @@ final class Progress {
             offset = target;
             reset = target;
             pulled = NONE;
-            doubted = false;
+            unverified = false;
             inherited = false;
             reread = null;
         }
@@ -55,15 +55,15 @@ final class Progress {
     /**
      * What was delivered since a reset. The queue's former owner may still commit what it consumed before.
      *
-     * @param given end of what was delivered again
+     * @param delivered end of what was delivered again
      * @param until end of what was consumed before
      */
-    private record Reread(long given, long until) {}
+    private record Reread(long delivered, long until) {}
 
     /** For a group that consumed a deleted topic of the same name: it reads the new one as after a reset. */
-    static Progress anew(Map<Integer, Long> consumed) {
+    static Progress forRecreatedTopic(Map<Integer, Long> consumed) {
         Progress progress = new Progress();
-        consumed.forEach((queueId, until) -> progress.enter(queueId).reread = new Reread(0, until));
+        consumed.forEach((queueId, until) -> progress.getOrCreate(queueId).reread = new Reread(0, until));
         return progress;
     }
 
@@ -87,7 +87,7 @@ final class Progress {
         return index < queues.size() && queues.get(index).id == queueId ? queues.get(index) : null;
     }
 
-    private QueueState enter(int queueId) {
+    private QueueState getOrCreate(int queueId) {
         QueueState queue = find(queueId);
         if (queue == null) {
             queue = new QueueState(queueId);
@@ -160,12 +160,12 @@ final class Progress {
      * @param end of the queue: a stored offset after it covers lost messages, and is always replaced
      */
     synchronized Commit commit(int queueId, long offset, long end, boolean mayRewind) {
-        QueueState queue = enter(queueId);
+        QueueState queue = getOrCreate(queueId);
         if (queue.offset == NONE && queue.reread != null && offset > queue.reread.until) {
             // No member got this far in the deleted queue, so the offset belongs to the new one.
             queue.reread = null;
         }
-        if (queue.reset != NONE || (queue.reread != null && offset > queue.reread.given)) {
+        if (queue.reset != NONE || (queue.reread != null && offset > queue.reread.delivered)) {
             return Commit.RESET_PENDING;
         }
         if (!mayRewind && offset < queue.offset && queue.offset <= end) {
@@ -181,7 +181,7 @@ final class Progress {
     /** Whether an offset was consumed before a reset, and not delivered since. */
     synchronized boolean hadConsumed(int queueId, long offset) {
         QueueState queue = find(queueId);
-        return queue != null && queue.reread != null && offset > queue.reread.given && offset <= queue.reread.until;
+        return queue != null && queue.reread != null && offset > queue.reread.delivered && offset <= queue.reread.until;
     }
 
     /** A consumer follows a reset: what is delivered from there on may be committed. */
@@ -201,7 +201,7 @@ final class Progress {
      *
      * @return false when there is no offset, or a reset is pending already
      */
-    synchronized boolean putBack(int queueId, long consumed) {
+    synchronized boolean rewind(int queueId, long consumed) {
         QueueState queue = find(queueId);
         if (queue == null || queue.offset == NONE || queue.reset != NONE) {
             return false;
@@ -216,43 +216,43 @@ final class Progress {
      *
      * @return false when it has an offset
      */
-    synchronized boolean beginAnew(int queueId, long first, long consumed) {
-        QueueState queue = enter(queueId);
+    synchronized boolean restartFromFirst(int queueId, long first, long consumed) {
+        QueueState queue = getOrCreate(queueId);
         if (queue.offset != NONE) {
             return false;
         }
         queue.offset = first;
-        return putBack(queueId, consumed);
+        return rewind(queueId, consumed);
     }
 
     /** Records the delivery of the messages from {@code from} to before {@code next}. */
     synchronized void pulled(int queueId, long from, long next) {
-        QueueState queue = enter(queueId);
+        QueueState queue = getOrCreate(queueId);
         queue.pulled = next;
         queue.inherited = false;
         Reread reread = queue.reread;
         if (reread != null) {
-            long given = from <= reread.given ? Math.max(next, reread.given) : reread.given;
-            queue.reread = given >= reread.until ? null : new Reread(given, reread.until);
+            long delivered = from <= reread.delivered ? Math.max(next, reread.delivered) : reread.delivered;
+            queue.reread = delivered >= reread.until ? null : new Reread(delivered, reread.until);
         }
     }
 
     /** A consumer that can seek requests an offset. If it skips what a reset would redeliver, its commits count again. */
     synchronized void seek(int queueId, long from) {
         QueueState queue = find(queueId);
-        if (queue != null && queue.reread != null && from > queue.reread.given) {
+        if (queue != null && queue.reread != null && from > queue.reread.delivered) {
             queue.reread = null;
         }
     }
 
     synchronized void reset(Map<Integer, Long> targets) {
-        targets.forEach((queueId, target) -> enter(queueId).resetTo(target));
+        targets.forEach((queueId, target) -> getOrCreate(queueId).resetTo(target));
     }
 
     /** Replaces all state with these offsets. */
     synchronized void replace(Map<Integer, Long> offsets) {
         queues.clear();
-        offsets.forEach((queueId, offset) -> enter(queueId).offset = offset);
+        offsets.forEach((queueId, offset) -> getOrCreate(queueId).offset = offset);
     }
 
     /**
@@ -262,7 +262,8 @@ final class Progress {
      */
     synchronized void follow(Map<Integer, Long> offsets, Map<Integer, Long> resets, boolean keepHigher) {
         if (keepHigher) {
-            offsets.forEach((queueId, offset) -> enter(queueId).offset = Math.max(enter(queueId).offset, offset));
+            offsets.forEach(
+                    (queueId, offset) -> getOrCreate(queueId).offset = Math.max(getOrCreate(queueId).offset, offset));
         } else {
             replace(offsets);
         }
@@ -270,10 +271,10 @@ final class Progress {
     }
 
     /** Marks all offsets as those of an earlier run or master. */
-    synchronized void doubt() {
+    synchronized void markUnverified() {
         for (QueueState queue : queues) {
-            queue.doubted = queue.offset != NONE;
-            queue.inherited = queue.doubted;
+            queue.unverified = queue.offset != NONE;
+            queue.inherited = queue.unverified;
         }
     }
 
@@ -283,13 +284,13 @@ final class Progress {
     }
 
     /** Queues whose offset has not been compared with the queue's end at startup. */
-    Set<Integer> doubted() {
-        return collect(queue -> queue.doubted ? queue.offset : NONE).keySet();
+    Set<Integer> unverified() {
+        return collect(queue -> queue.unverified ? queue.offset : NONE).keySet();
     }
 
-    synchronized boolean isDoubted(int queueId) {
+    synchronized boolean isUnverified(int queueId) {
         QueueState queue = find(queueId);
-        return queue != null && queue.doubted;
+        return queue != null && queue.unverified;
     }
 
     /**
@@ -298,12 +299,12 @@ final class Progress {
      *
      * @return the offset that was replaced, if any
      */
-    synchronized OptionalLong settle(int queueId, long endAtStart) {
+    synchronized OptionalLong verify(int queueId, long endAtStart) {
         QueueState queue = find(queueId);
-        if (queue == null || !queue.doubted) {
+        if (queue == null || !queue.unverified) {
             return OptionalLong.empty();
         }
-        queue.doubted = false;
+        queue.unverified = false;
         long loaded = queue.offset;
         if (loaded <= endAtStart) {
             return OptionalLong.empty();

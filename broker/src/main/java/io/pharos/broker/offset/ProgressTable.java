@@ -17,12 +17,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which groups have got how far in which topics, in memory, and for a day what they had of topics that were deleted.
- * Thread-safe, never waits for the disk.
+ * The in-memory table of consumer offsets by group and topic. It also remembers, for a day, how far groups had consumed
+ * deleted topics. Thread-safe; does no disk I/O.
  */
 final class ProgressTable {
-    /** Consumers of a deleted topic ask for it as long as they run, but few topics come back later than this. */
-    private static final Duration MEMORY_OF_DELETED = Duration.ofDays(1);
+    /** Consumers keep pulling a deleted topic as long as they run, but few topics are recreated later than this. */
+    private static final Duration DELETED_RETENTION = Duration.ofDays(1);
 
     private final Clock clock;
     private final OffsetQuota quota;
@@ -31,19 +31,19 @@ final class ProgressTable {
     /** Changed while the table's entry is locked. */
     private final TopicsByGroup topics = new TopicsByGroup();
 
-    /** Until their groups come to a new topic of the name. Added to while the table's entry is locked. */
+    /** An entry stays until its group uses a new topic of the same name. Added while the table's entry is locked. */
     private final Map<GroupTopic, Deleted> deleted = new ConcurrentHashMap<>();
 
     /**
-     * What a group had of a topic.
+     * A group's progress in a deleted topic.
      *
-     * @param consumed up to where, by queue
+     * @param consumed how far the group had consumed, by queue
      * @param sinceNanos when the topic was deleted
      */
     private record Deleted(Map<Integer, Long> consumed, long sinceNanos) {}
 
     /**
-     * Has nothing yet.
+     * Creates an empty table.
      *
      * @param quota counts each entry; callers count the offsets in it
      */
@@ -52,29 +52,29 @@ final class ProgressTable {
         this.quota = quota;
     }
 
-    /** What is known of a group in a topic; null for nothing. */
+    /** Returns a group's progress in a topic, or null. */
     @Nullable
     Progress find(GroupTopic key) {
         return table.get(key);
     }
 
-    /** The same; when a group had something of a deleted topic of the name, it gets an entry that says so. */
+    /** As {@link #find}, but creates an entry if the group consumed a deleted topic of the same name. */
     @Nullable
     Progress recall(GroupTopic key) {
-        return deleted.containsKey(key) ? enter(key) : table.get(key);
+        return deleted.containsKey(key) ? getOrCreate(key) : table.get(key);
     }
 
-    /** The same, in an entry that is made when there is none. */
-    Progress enter(GroupTopic key) {
+    /** As {@link #find}, but creates the entry if it is missing. */
+    Progress getOrCreate(GroupTopic key) {
         Progress known = table.get(key);
-        // Looked up before, because this locks a part of the table even when it is there.
+        // The lookup comes first because computeIfAbsent locks part of the table even if the entry exists.
         return known != null
                 ? known
                 : table.computeIfAbsent(key, first -> {
                     topics.add(first);
                     quota.addSubscription();
                     Deleted before = deleted.remove(first);
-                    return before == null ? new Progress() : Progress.anew(before.consumed);
+                    return before == null ? new Progress() : Progress.forRecreatedTopic(before.consumed);
                 });
     }
 
@@ -86,12 +86,12 @@ final class ProgressTable {
         return table.size();
     }
 
-    /** Counts anew how much room is taken. */
+    /** Recounts the use of the quota. */
     void count() {
         quota.count(table.values());
     }
 
-    /** The topics that a group has offsets of. */
+    /** The topics in which a group has offsets. */
     Set<String> topicsOf(String group) {
         Set<String> names = new TreeSet<>();
         for (String topic : topics.of(group)) {
@@ -103,7 +103,7 @@ final class ProgressTable {
         return names;
     }
 
-    /** The groups that have offsets of a topic. */
+    /** The groups that have offsets in a topic. */
     Set<String> groupsOf(String topic) {
         Set<String> names = new TreeSet<>();
         table.forEach((key, progress) -> {
@@ -114,7 +114,7 @@ final class ProgressTable {
         return names;
     }
 
-    /** Takes a topic out, for all groups, and remembers what they had of it; false when there was nothing. */
+    /** Removes a topic for all groups and remembers their progress. Returns false if it had no entries. */
     boolean removeTopic(String topic) {
         long now = clock.monotonicNanos();
         return remove(
@@ -122,7 +122,7 @@ final class ProgressTable {
                 (key, progress) -> deleted.put(key, new Deleted(progress.consumed(), now)));
     }
 
-    /** Takes a group out, in all topics; false when there was nothing. */
+    /** Removes a group from all topics. Returns false if it had no entries. */
     boolean removeGroup(String group) {
         deleted.keySet().removeIf(key -> key.group().equals(group));
         return remove(key -> key.group().equals(group), (key, progress) -> {});
@@ -132,31 +132,31 @@ final class ProgressTable {
         remove(key -> true, (key, progress) -> {});
     }
 
-    private boolean remove(Predicate<GroupTopic> doomed, BiConsumer<GroupTopic, Progress> beforeRemoval) {
-        List<GroupTopic> gone = table.keySet().stream().filter(doomed).toList();
-        for (GroupTopic key : gone) {
+    private boolean remove(Predicate<GroupTopic> condition, BiConsumer<GroupTopic, Progress> beforeRemoval) {
+        List<GroupTopic> removed = table.keySet().stream().filter(condition).toList();
+        for (GroupTopic key : removed) {
             table.computeIfPresent(key, (same, progress) -> {
                 topics.remove(same);
                 beforeRemoval.accept(same, progress);
                 return null;
             });
         }
-        return !gone.isEmpty();
+        return !removed.isEmpty();
     }
 
     /** Forgets topics that were deleted long ago. */
     void forgetOld() {
         long now = clock.monotonicNanos();
-        deleted.values().removeIf(topic -> now - topic.sinceNanos > MEMORY_OF_DELETED.toNanos());
+        deleted.values().removeIf(topic -> now - topic.sinceNanos > DELETED_RETENTION.toNanos());
     }
 
-    /** All of it as the file has it. */
-    ConsumerOffsets collect(DataVersion as) {
-        return collect(table.keySet(), as);
+    /** Returns all entries in the file's format. */
+    ConsumerOffsets collect(DataVersion version) {
+        return collect(table.keySet(), version);
     }
 
-    /** What there is of some entries, as the file has it. */
-    ConsumerOffsets collect(Collection<GroupTopic> keys, DataVersion as) {
+    /** Returns the given entries in the file's format. */
+    ConsumerOffsets collect(Collection<GroupTopic> keys, DataVersion version) {
         SortedMap<String, SortedMap<Integer, Long>> offsets = new TreeMap<>();
         SortedMap<String, SortedMap<Integer, Long>> resets = new TreeMap<>();
         for (GroupTopic key : keys) {
@@ -166,7 +166,7 @@ final class ProgressTable {
                 putUnlessEmpty(resets, key, progress.resets());
             }
         }
-        return new ConsumerOffsets(as, offsets, resets);
+        return new ConsumerOffsets(version, offsets, resets);
     }
 
     private static void putUnlessEmpty(

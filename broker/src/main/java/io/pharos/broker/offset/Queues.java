@@ -1,13 +1,13 @@
 package io.pharos.broker.offset;
 
-/** What is to be known about the messages of queues. Thread-safe; may read the disk. Fails as {@link QueueBounds} do. */
+/** Looks up the messages of queues. Thread-safe; may read from disk. Fails as {@link QueueBounds} does. */
 public interface Queues extends QueueBounds {
 
     /**
-     * The offset at a time, between the ends of the queue; 0 for a queue that does not exist.
+     * Returns the offset at a time, within the queue's range; 0 for a queue that does not exist.
      *
-     * @param millis wall-clock milliseconds, compared with when messages were stored
-     * @param lower whether the first message of then or later is meant, or the last of then or before
+     * @param millis wall-clock milliseconds, compared with the store times
+     * @param lower true for the first message at or after that time, false for the last one at or before it
      */
     long offsetByTime(String topic, int queueId, long millis, boolean lower);
 

@@ -1,11 +1,11 @@
 package io.pharos.broker.offset;
 
-/** Messages per second, as reports tell them. Thread-safe; never negative, never NaN or infinite. */
+/** The messages per second that reports show. Thread-safe; never negative, NaN or infinite. */
 public interface Rates {
 
-    /** What comes into a topic. */
+    /** The rate of messages sent to a topic. */
     double putTps(String topic);
 
-    /** What a group gets from a topic. */
+    /** The rate of messages delivered to a group from a topic. */
     double getTps(String group, String topic);
 }

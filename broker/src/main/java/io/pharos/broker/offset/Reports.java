@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What administrators ask about queues and how far groups are in them. Thread-safe; may read the disk. A store that
- * cannot be read makes each method throw {@link java.io.UncheckedIOException}.
+ * Builds the admin reports on queues and consumer progress. Thread-safe; may read from disk. If the store cannot be
+ * read, each method throws {@link java.io.UncheckedIOException}.
  */
 public final class Reports {
     private final Offsets offsets;
@@ -33,7 +33,7 @@ public final class Reports {
     /**
      * Creates the reports.
      *
-     * @param clock tells how late groups are
+     * @param clock used to compute the delay of groups
      */
     public Reports(
             Offsets offsets, Queues queues, Directory directory, Rates rates, BrokerIdentity identity, Clock clock) {
@@ -45,7 +45,7 @@ public final class Reports {
         this.clock = clock;
     }
 
-    /** The ends of all queues of a topic, to send to or to read from. */
+    /** Returns the offset range of each read or write queue of a topic. */
     public TopicStats ends(TopicConfig topic) {
         SortedMap<MessageQueue, TopicStats.Ends> ends = new TreeMap<>();
         for (int queueId = 0; queueId < Math.max(topic.readQueues(), topic.writeQueues()); queueId++) {
@@ -59,17 +59,17 @@ public final class Reports {
     }
 
     /**
-     * How far a group is in topics. Unknown topics are left out.
+     * Returns a group's progress in topics. Unknown topics are omitted.
      *
-     * @param topics these and no others, whether it subscribes them or not; empty for {@code topic}
-     * @param topic the one topic; null for all that the group has offsets of. Left out when members are online that do
-     *     not subscribe it
+     * @param topics exactly the topics to report, whether subscribed or not; empty to use {@code topic}
+     * @param topic a single topic, or null for all in which the group has offsets. A topic is omitted if members are
+     *     online and none of them subscribes to it
      */
     public ConsumeStats progress(String group, Collection<String> topics, @Nullable String topic) {
         Set<String> chosen = new HashSet<>(topics);
         if (chosen.isEmpty()) {
             chosen.addAll(topic == null ? offsets.topicsOf(group) : Set.of(topic));
-            chosen.removeIf(name -> isDeserted(group, name));
+            chosen.removeIf(name -> isUnsubscribed(group, name));
         }
         SortedMap<MessageQueue, ConsumeStats.Progress> all = new TreeMap<>();
         double tps = 0;
@@ -84,9 +84,9 @@ public final class Reports {
     }
 
     /**
-     * How far all configured groups are.
+     * Returns the progress of all configured groups.
      *
-     * @param orderOnly whether only ordered topics count
+     * @param orderOnly whether to include only ordered topics
      */
     public BrokerConsumeStats progressOfAll(boolean orderOnly) {
         SortedMap<String, List<ConsumeStats>> groups = new TreeMap<>();
@@ -94,7 +94,7 @@ public final class Reports {
             List<ConsumeStats> topics = new ArrayList<>();
             for (String topic : offsets.topicsOf(group)) {
                 TopicConfig config = directory.topic(topic);
-                if (config != null && (config.order() || !orderOnly) && !isDeserted(group, topic)) {
+                if (config != null && (config.order() || !orderOnly) && !isUnsubscribed(group, topic)) {
                     topics.add(new ConsumeStats(
                             progress(group, config, config.writeQueues()), rates.getTps(group, topic)));
                 }
@@ -114,7 +114,7 @@ public final class Reports {
                         .sum());
     }
 
-    /** From when to when the messages of a topic are, and how late a group is in it. */
+    /** Returns the time range of the messages in each queue of a topic, and a group's delay there. */
     public ConsumeTimeSpans timeSpans(TopicConfig topic, String group) {
         List<ConsumeTimeSpans.Span> spans = new ArrayList<>();
         for (int queueId = 0; queueId < topic.writeQueues(); queueId++) {
@@ -124,15 +124,15 @@ public final class Reports {
     }
 
     /**
-     * The lowest offset in each queue of a topic. One that lies before the oldest message does not count: its group is not
-     * held to be consuming.
+     * Returns the lowest consumer offset in each queue of a topic. An offset before the oldest message is ignored,
+     * because its group is assumed not to be consuming.
      *
-     * @param without groups that do not count
+     * @param excludedGroups the groups to ignore
      */
-    public SortedMap<Integer, Long> lowest(String topic, Set<String> without) {
+    public SortedMap<Integer, Long> lowest(String topic, Set<String> excludedGroups) {
         SortedMap<Integer, Long> lowest = new TreeMap<>();
         for (String group : offsets.groupsOf(topic)) {
-            if (!without.contains(group)) {
+            if (!excludedGroups.contains(group)) {
                 offsets.of(group, topic).forEach((queueId, offset) -> {
                     if (offset >= queues.minOffset(topic, queueId)) {
                         lowest.merge(queueId, offset, Math::min);
@@ -149,7 +149,7 @@ public final class Reports {
         long last = queues.storeTime(topic, queueId, max - 1);
         long offset = offsets.find(group, topic, queueId).orElse(0);
         long consumed = offset > 0 ? queues.storeTime(topic, queueId, offset - 1) : first;
-        // Deleted messages do not wait.
+        // Deleted messages do not count toward the delay.
         long next = Math.max(offset, queues.minOffset(topic, queueId));
         long since = next < max ? queues.storeTime(topic, queueId, next) : -1;
         long delay = since < 0 ? 0 : Math.max(0, clock.wallMillis() - since);
@@ -174,8 +174,8 @@ public final class Reports {
                 queues.maxOffset(topic, queueId), consumed, Math.max(consumed, pulled.orElse(0)), Math.max(0, last));
     }
 
-    /** Whether members of a group are online and none of them subscribes a topic. */
-    private boolean isDeserted(String group, String topic) {
+    /** Whether a group has online members and none of them subscribes to the topic. */
+    private boolean isUnsubscribed(String group, String topic) {
         Set<String> subscribed = directory.subscribed(group);
         return !subscribed.isEmpty() && !subscribed.contains(topic);
     }

@@ -9,41 +9,41 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Puts groups back or forward, by time or to an offset, whether their consumers are online or not. Thread-safe. */
+/** Resets consumer offsets to a time or an offset, whether the consumers are online or not. Thread-safe. */
 public final class Resetter {
     private static final long BY_TIME = -1;
 
     private final Offsets offsets;
     private final Queues queues;
-    private final Listener heard;
+    private final Listener listener;
 
     /**
-     * Creates it.
+     * Creates the resetter.
      *
-     * @param heard is told of each reset when it holds
+     * @param listener notified of each reset after it takes effect
      */
-    public Resetter(Offsets offsets, Queues queues, Listener heard) {
+    public Resetter(Offsets offsets, Queues queues, Listener listener) {
         this.offsets = offsets;
         this.queues = queues;
-        this.heard = heard;
+        this.listener = listener;
     }
 
-    /** Hears of resets. */
+    /** Receives offset resets. */
     @FunctionalInterface
     public interface Listener {
-        /** A group goes on elsewhere in queues of a topic. */
+        /** Called when a group's offsets in queues of a topic were reset. */
         void reset(String group, String topic, Set<Integer> queueIds);
     }
 
     /**
-     * Resets one queue, or all that can be read.
+     * Resets one queue or all read queues.
      *
      * @param queueId negative for all queues
-     * @param offset for the one queue; null and -1 to go by the time
-     * @param millis wall-clock milliseconds; to the first message of then or later, negative for the end
+     * @param offset the target for a single queue; null or -1 to reset by time
+     * @param millis wall-clock milliseconds, to reset to the first message at or after that time; negative for the end
      * @return the new offsets by queue
-     * @throws RequestFailed 29 for a queue that the topic does not have, 1 for an offset that the queue does not have
-     *     and when it could not be stored; nothing is reset then
+     * @throws RequestFailed with code 29 for a queue that the topic does not have, or 1 if the offset is out of range
+     *     or could not be stored; nothing is reset then
      */
     public SortedMap<Integer, Long> reset(
             TopicConfig topic, String group, int queueId, @Nullable Long offset, long millis) {
@@ -61,7 +61,7 @@ public final class Resetter {
                     "No queues to reset: topic[" + Quoted.bounded(topic.name()) + "] has none to read from");
         }
         offsets.reset(group, topic.name(), targets);
-        heard.reset(group, topic.name(), targets.keySet());
+        listener.reset(group, topic.name(), targets.keySet());
         return targets;
     }
 

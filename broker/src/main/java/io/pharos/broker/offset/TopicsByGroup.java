@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which topics each group has something of, so that a question about one group costs what that group has. Thread-safe; who
- * enters and removes the same pair excludes each other.
+ * Indexes the offset table by group, so that a query about one group does not scan the others. Thread-safe, but callers
+ * must not add and remove the same pair concurrently.
  */
 final class TopicsByGroup {
     private final Map<String, Set<String>> groups = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ final class TopicsByGroup {
         });
     }
 
-    /** A live view; empty when the group has nothing. */
+    /** Returns a live view; empty if the group has no entries. */
     Set<String> of(String group) {
         return groups.getOrDefault(group, Set.of());
     }

@@ -1,4 +1,4 @@
-/** How far each group is in each queue: offsets, resets, and reports made of them. */
+/** Consumer offsets, offset resets, and the reports built from them. */
 @NullMarked
 package io.pharos.broker.offset;
 

@@ -13,31 +13,31 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Pulls that have overtaken the heartbeat that they go by. A stock consumer that is given other queues renews the version of its
- * subscription, and says so from one thread while another one pulls already. Refused, it leaves the queue alone for one
- * second; the heartbeat is there within milliseconds. Thread-safe; a pull that was taken out is its taker's alone.
+ * Holds pulls that have overtaken the heartbeat with their subscription. When an Apache RocketMQ consumer is assigned
+ * other queues, it renews its subscription version and reports it on one thread while another thread already pulls.
+ * After a rejection it would pause the queue for one second, although the heartbeat arrives within milliseconds.
+ * Thread-safe; the thread that removes a pull owns it.
  */
 final class EarlyPulls {
-    /** As each heartbeat looks at them; a consumer is hardly given so many queues at once. */
-    private static final int MOST_OF_A_CONNECTION = 1_000;
+    /** Limited because each heartbeat scans them. A consumer is rarely assigned this many queues at once. */
+    private static final int MAX_PER_CONNECTION = 1_000;
 
-    /** By connection: each heartbeat looks at those of its own. */
+    /** By connection, so that a heartbeat scans only the pulls of its own connection. */
     private final Map<Long, Set<Early>> pulls = new ConcurrentHashMap<>();
 
     private final AtomicInteger size = new AtomicInteger();
     private final LongPollQuota quota;
 
-    /** Nobody waits. */
     EarlyPulls(LongPollQuota quota) {
         this.quota = quota;
     }
 
     /**
-     * A pull that waits.
+     * A waiting pull.
      *
-     * @param deadlineNanos when it is refused after all
+     * @param deadlineNanos when the pull is rejected if the heartbeat has not arrived
      */
-    record Early(PullMessage request, Connection connection, long deadlineNanos, CompletableFuture<Reply> answer) {
+    record Early(PullMessage request, Connection connection, long deadlineNanos, CompletableFuture<Reply> response) {
         private long connectionId() {
             return connection.id();
         }
@@ -51,28 +51,28 @@ final class EarlyPulls {
         return pulls.containsKey(connectionId);
     }
 
-    /** Whether a connection may have another one. */
+    /** Whether a connection may add another waiting pull. */
     boolean hasRoomFor(PullMessage request, long connectionId) {
-        return pulls.getOrDefault(connectionId, Set.of()).size() < MOST_OF_A_CONNECTION
+        return pulls.getOrDefault(connectionId, Set.of()).size() < MAX_PER_CONNECTION
                 && quota.hasRoomFor(connectionId, HeldPulls.slots(request));
     }
 
     void add(Early early) {
         size.incrementAndGet();
         quota.acquire(early.connectionId(), HeldPulls.slots(early.request));
-        pulls.compute(early.connectionId(), (id, here) -> {
-            Set<Early> all = here == null ? ConcurrentHashMap.newKeySet() : here;
+        pulls.compute(early.connectionId(), (id, waiting) -> {
+            Set<Early> all = waiting == null ? ConcurrentHashMap.newKeySet() : waiting;
             all.add(early);
             return all;
         });
     }
 
-    /** Takes one out; false when somebody else has. */
+    /** Removes a pull. Returns false if another thread has already removed it. */
     boolean take(Early early) {
         boolean[] taken = new boolean[1];
-        pulls.computeIfPresent(early.connectionId(), (id, here) -> {
-            taken[0] = here.remove(early);
-            return here.isEmpty() ? null : here;
+        pulls.computeIfPresent(early.connectionId(), (id, waiting) -> {
+            taken[0] = waiting.remove(early);
+            return waiting.isEmpty() ? null : waiting;
         });
         if (taken[0]) {
             size.decrementAndGet();
@@ -81,7 +81,7 @@ final class EarlyPulls {
         return taken[0];
     }
 
-    /** Takes out those of a connection that a condition holds for. */
+    /** Removes and returns the matching pulls of a connection. */
     List<Early> take(long connectionId, Predicate<Early> condition) {
         return pulls.getOrDefault(connectionId, Set.of()).stream()
                 .filter(condition)
@@ -89,7 +89,7 @@ final class EarlyPulls {
                 .toList();
     }
 
-    /** Takes out those of all connections that a condition holds for. */
+    /** Removes and returns the matching pulls of all connections. */
     List<Early> take(Predicate<Early> condition) {
         return pulls.keySet().stream()
                 .flatMap(connectionId -> take(connectionId, condition).stream())

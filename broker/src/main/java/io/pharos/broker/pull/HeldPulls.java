@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The pulls that wait for messages. Thread-safe. */
+/** The long polls of pull consumers. Thread-safe. */
 final class HeldPulls {
-    /** Characters of a subscription for which a pull takes another slot. */
+    /** A pull takes one more slot for each of this many characters in its subscription. */
     private static final int CHARS_PER_SLOT = 128;
 
     private final LongPolls polls;
@@ -59,7 +59,7 @@ final class HeldPulls {
     CompletionStage<Reply> hold(
             PullMessage request, Connection connection, TagSelection tags, long offset, long deadlineNanos) {
         if (!quota.hasRoomFor(connection.id(), slots(request))) {
-            // An empty response would make the consumer ask again at once, and for ever.
+            // An empty response would make the consumer retry at once, in an endless loop.
             throw new RequestFailed(
                     ResponseCode.SYSTEM_BUSY,
                     "too many long polls on this broker, " + size.get()
@@ -112,7 +112,7 @@ final class HeldPulls {
             size.incrementAndGet();
             quota.acquire(connection.id(), slots(request));
             polls.add(queue, this);
-            // What happened between the read and the registration has woken nobody.
+            // An event between the read and the registration has not woken this pull.
             if ((polls.isReleased() || resets.apply(request).isPresent()) && polls.remove(queue, this)) {
                 release();
             } else if (reader.maxOffset(request) != offset && polls.remove(queue, this)) {
@@ -142,9 +142,9 @@ final class HeldPulls {
         @Override
         public void wake() {
             read(result -> {
-                boolean nothing = result.status() == Found.Status.OFFSET_OVERFLOW_ONE
+                boolean isEmpty = result.status() == Found.Status.OFFSET_OVERFLOW_ONE
                         || result.status() == Found.Status.NO_MATCHED_MESSAGE;
-                if (nothing && !isDue(clock.monotonicNanos())) {
+                if (isEmpty && !isDue(clock.monotonicNanos())) {
                     offset = result.next();
                     register();
                 } else {

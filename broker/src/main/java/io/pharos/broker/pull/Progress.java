@@ -3,25 +3,25 @@ package io.pharos.broker.pull;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** How far groups have come, as far as a pull has to do with it. Thread-safe. */
+/** The consumer offset operations that pulls need. Thread-safe. */
 public interface Progress {
 
     /**
-     * Somebody of a group asks for a queue, who may not have said yet who he is.
+     * Records a pull from a consumer, which may not have sent a heartbeat yet.
      *
-     * @throws io.pharos.protocol.frame.RequestFailed when he did and was refused
+     * @throws io.pharos.protocol.frame.RequestFailed if its heartbeat was rejected
      */
     void asked(String group, String topic, int queueId, long connectionId);
 
-    /** A pull was refused, for a reason that whoever asks why nothing is consumed should know. */
+    /** Records why a pull was rejected, for the diagnosis of stuck queues. */
     void refused(String group, String topic, int queueId, long connectionId, String remark);
 
     /** The first offset that a group has not consumed yet; empty when it has none in this queue. */
     OptionalLong find(String group, String topic, int queueId);
 
     /**
-     * A push consumer asks for an offset, as it may after a loss of power that took messages which it had consumed, or when
-     * its topic was deleted and is there anew: its group is put back to what it has not consumed.
+     * Checks the offset that a push consumer requests. The group is reset to its first unconsumed message if a power
+     * failure lost messages that it had consumed, or if its topic was deleted and recreated.
      */
     void resume(String group, String topic, int queueId, long offset);
 
@@ -35,19 +35,19 @@ public interface Progress {
         return Long.MAX_VALUE;
     }
 
-    /** Where a group was put back or forward to and has not gone on yet; empty when it was not. */
+    /** Returns the target of a pending offset reset; empty if there is none. */
     OptionalLong findReset(String group, String topic, int queueId);
 
-    /** The group goes on where it was put: what it commits counts again. */
+    /** Records that the group has followed a reset, so that its commits are accepted again. */
     void endReset(String group, String topic, int queueId);
 
-    /** Somebody of a group who reads where he likes asks for an offset. */
+    /** Records the offset requested by a consumer that can seek. */
     void seek(String group, String topic, int queueId, long offset);
 
-    /** Takes the offset that came with a pull. One that is not possible is not taken. */
+    /** Commits the offset that a pull carries. An impossible offset is ignored. */
     void commit(String group, String topic, int queueId, long offset);
 
-    /** The same with the sender's connection, by which a stale commit is recognized. */
+    /** Commits an offset with the sender's connection, by which a stale commit is recognized. */
     default void commit(String group, String topic, int queueId, long offset, long connectionId) {
         commit(group, topic, queueId, offset);
     }
@@ -57,6 +57,6 @@ public interface Progress {
         return false;
     }
 
-    /** A pull from an offset was answered; the next one is to begin at another. */
+    /** Records that a pull at {@code from} was served, and that the next one should start at {@code next}. */
     void pulled(String group, String topic, int queueId, long from, long next, long connectionId);
 }

@@ -2,7 +2,7 @@ package io.pharos.broker.pull;
 
 import org.jspecify.annotations.Nullable;
 
-/** What is known of groups and their members' subscriptions. Thread-safe, never blocks. */
+/** Provides the permissions of groups and the subscriptions of their members. Thread-safe; never blocks. */
 public interface PullGroups {
 
     /**
@@ -13,15 +13,15 @@ public interface PullGroups {
     Rights rightsOf(String group, String topic);
 
     /**
-     * What the member that pulls over a connection has subscribed to.
+     * Returns the subscription of the member that pulls over a connection.
      *
-     * @return null when nobody of the group has said
+     * @return null if no member of the group has sent a heartbeat
      */
     @Nullable
     Subscribed subscribed(String group, String topic, long connectionId);
 
     /**
-     * Of a group.
+     * The permissions of a group.
      *
      * @param consume whether it may consume at all
      * @param broadcast whether it may consume as a broadcast
@@ -34,9 +34,10 @@ public interface PullGroups {
      *
      * @param known whether the topic is among its subscriptions
      * @param broadcasting whether each member gets every message
-     * @param sharing whether it is given messages that no other member has consumed: a push consumer, not broadcasting
+     * @param sharing whether it receives only messages that no other member has consumed: a push consumer, not
+     *     broadcasting
      * @param version grows with each change, by the client's clock
-     * @param tags what it wants
+     * @param tags the filter of the subscription
      */
     record Subscribed(boolean known, boolean broadcasting, boolean sharing, long version, TagSelection tags) {}
 }

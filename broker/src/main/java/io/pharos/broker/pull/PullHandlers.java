@@ -3,7 +3,7 @@ package io.pharos.broker.pull;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.remoting.RequestTable;
 
-/** The handlers of what goes out. */
+/** Handles pull requests. */
 public final class PullHandlers {
     private final Pulling pulling;
 
@@ -11,7 +11,7 @@ public final class PullHandlers {
         this.pulling = pulling;
     }
 
-    /** Enters the handlers, which run on the event loop, and leave it when the disk has to be asked. */
+    /** Registers the handlers. They run on the event loop, and move to another thread for disk reads. */
     public void enter(RequestTable.Builder table) {
         table.onEventLoop(PullMessage.SPEC, pulling::pull).onEventLoop(PullMessage.LITE, pulling::pull);
     }

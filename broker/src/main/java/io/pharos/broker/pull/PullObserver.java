@@ -1,15 +1,15 @@
 package io.pharos.broker.pull;
 
-/** Hears of what was given out. Called on any thread; must not block. */
+/** Observes the messages delivered by pulls. Called on any thread; must not block. */
 @FunctionalInterface
 public interface PullObserver {
     void given(String group, String topic, int queueId, int messages, int bytes);
 
     /**
-     * A queue was looked into for messages to give out.
+     * Called after a queue was read for a pull.
      *
-     * @param found whether there was one
-     * @param nanos that the look took
+     * @param found whether the read found a message
+     * @param nanos the duration of the read
      */
     default void looked(boolean found, long nanos) {}
 }

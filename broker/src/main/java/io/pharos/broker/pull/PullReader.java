@@ -58,10 +58,10 @@ final class PullReader {
         if (tags.isSql()) {
             return null;
         }
-        long began = clock.monotonicNanos();
+        long startNanos = clock.monotonicNanos();
         try {
             ReadResult result = source.readNow(readOf(request, offset, tags));
-            return result == null ? null : observed(result, began);
+            return result == null ? null : observed(result, startNanos);
         } catch (IOException failure) {
             throw unreadable(failure);
         }
@@ -69,10 +69,10 @@ final class PullReader {
 
     /** To be called on {@link #executorFor}. */
     CompletableFuture<ReadResult> read(PullMessage request, long offset, TagSelection tags) {
-        long began = clock.monotonicNanos();
+        long startNanos = clock.monotonicNanos();
         return source.read(readOf(request, offset, tags), Runnable::run).handle((result, failure) -> {
             if (failure == null) {
-                return observed(result, began);
+                return observed(result, startNanos);
             }
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             throw cause instanceof IOException unreadable ? unreadable(unreadable) : new CompletionException(cause);
@@ -80,14 +80,14 @@ final class PullReader {
     }
 
     private QueueRead readOf(PullMessage request, long offset, TagSelection tags) {
-        Integer asked = request.maxBytes();
+        Integer requested = request.maxBytes();
         TagFilter filter = tags.isAll() ? TagFilter.ALL : tags;
         return new QueueRead(
                 request.topic(),
                 request.queueId(),
                 offset,
                 request.has(PullMessage.BULK) ? MessageStore.NO_COUNT_LIMIT : Math.max(1, request.maxMessages()),
-                asked == null || asked <= 0 ? MAX_BYTES : asked,
+                requested == null || requested <= 0 ? MAX_BYTES : requested,
                 tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : filter);
     }
 
@@ -104,13 +104,13 @@ final class PullReader {
         try {
             return source.maxOffset(request.topic(), request.queueId());
         } catch (IOException unreadable) {
-            // The read that follows fails too, and tells the client.
+            // The read that follows fails too, and reports the error to the client.
             return Long.MAX_VALUE;
         }
     }
 
     Reply reply(PullMessage request, Connection connection, ReadResult found) {
-        PullMessage.Answer answer = new PullMessage.Answer(0, found.next(), found.min(), found.max());
+        PullMessage.Answer header = new PullMessage.Answer(0, found.next(), found.min(), found.max());
         progress.pulled(
                 request.consumerGroup(),
                 request.topic(),
@@ -121,13 +121,13 @@ final class PullReader {
         int code = responseCode(found.status(), request.queueOffset());
         if (code != ResponseCode.SUCCESS) {
             found.release();
-            return new Reply(code, found.status().name(), answer.toExt(), Command.NO_BODY);
+            return new Reply(code, found.status().name(), header.toExt(), Command.NO_BODY);
         }
         observer.given(request.consumerGroup(), request.topic(), request.queueId(), found.messages(), found.bytes());
         return new Reply(
                 code,
                 found.status().name(),
-                answer.toExt(),
+                header.toExt(),
                 Command.NO_BODY,
                 new LentBody(found.buffers(), found::release));
     }
@@ -137,24 +137,24 @@ final class PullReader {
     }
 
     /** A response without messages that says where to continue. */
-    Reply at(PullMessage request, long offset, int code, String why) {
+    Reply at(PullMessage request, long offset, int code, String remark) {
         try {
             long min = source.minOffset(request.topic(), request.queueId());
             long max = source.maxOffset(request.topic(), request.queueId());
-            PullMessage.Answer answer = new PullMessage.Answer(0, offset, min, max);
-            return new Reply(code, why, answer.toExt(), Command.NO_BODY);
+            PullMessage.Answer header = new PullMessage.Answer(0, offset, min, max);
+            return new Reply(code, remark, header.toExt(), Command.NO_BODY);
         } catch (IOException failure) {
             throw unreadable(failure);
         }
     }
 
     /** Source: Apache RocketMQ's {@code PullMessageProcessor.composeResponseHeader}. */
-    static int responseCode(Found.Status status, long asked) {
+    static int responseCode(Found.Status status, long requested) {
         return switch (status) {
             case FOUND -> ResponseCode.SUCCESS;
             case NO_MATCHED_MESSAGE -> ResponseCode.PULL_RETRY_IMMEDIATELY;
             case NO_MATCHED_LOGIC_QUEUE, NO_MESSAGE_IN_QUEUE ->
-                asked == 0 ? ResponseCode.PULL_NOT_FOUND : ResponseCode.PULL_OFFSET_MOVED;
+                requested == 0 ? ResponseCode.PULL_NOT_FOUND : ResponseCode.PULL_OFFSET_MOVED;
             case OFFSET_OVERFLOW_ONE -> ResponseCode.PULL_NOT_FOUND;
             case OFFSET_OVERFLOW_BADLY, OFFSET_TOO_SMALL -> ResponseCode.PULL_OFFSET_MOVED;
         };

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may pull what, and by which subscription; looked at for every pull. Codes and the order of the checks are the original's
- * ({@code PullMessageProcessor}). Thread-safe, never blocks.
+ * Decides whether a pull is allowed and which subscription filters it. Runs for every pull. The codes and the order of
+ * the checks are those of Apache RocketMQ's {@code PullMessageProcessor}. Thread-safe; never blocks.
  */
 public final class PullRules {
     private final String broker;
@@ -28,11 +28,11 @@ public final class PullRules {
     private volatile PullSettings settings;
 
     /**
-     * Remembers nothing of its own.
+     * Creates the rules, which cache nothing.
      *
-     * @param broker name, for refusals
-     * @param readable whether the broker may be read, asked for each time
-     * @param topics gives a topic, null when there is none
+     * @param broker the broker name, for error remarks
+     * @param readable whether the broker is readable; called for each pull
+     * @param topics returns a topic, or null if it does not exist
      */
     public PullRules(
             String broker,
@@ -52,9 +52,9 @@ public final class PullRules {
     }
 
     /**
-     * Lets pass what may be pulled, whatever its subscription says.
+     * Checks the permissions of a pull, but not its subscription.
      *
-     * @throws RequestFailed when the broker, the group or the topic forbids it, or there is no such queue
+     * @throws RequestFailed if the broker, the group or the topic forbids it, or the queue does not exist
      */
     void check(PullMessage request, MessageStore store) {
         if (request.lite() && !settings.litePull()) {
@@ -98,21 +98,21 @@ public final class PullRules {
         return topic;
     }
 
-    /** What the member that pulls over a connection has subscribed to; null when nobody of its group has said. */
+    /** Returns the subscription of the member that pulls over a connection; null if its group has sent no heartbeat. */
     PullGroups.@Nullable Subscribed subscribed(PullMessage request, Connection connection) {
         return groups.subscribed(request.consumerGroup(), request.topic(), connection.id());
     }
 
-    /** Whether a pull goes by a subscription that its client has not told yet. */
+    /** Whether a pull refers to a subscription that its client has not reported yet. */
     boolean isEarly(PullMessage request, PullGroups.@Nullable Subscribed subscribed) {
         return !request.has(PullMessage.SUBSCRIPTION)
                 && (subscribed == null || !subscribed.known() || subscribed.version() < request.subVersion());
     }
 
     /**
-     * What a pull takes: by the subscription that it brings, else by its member's.
+     * Returns a pull's filter: from the subscription in the request, or otherwise from its member's.
      *
-     * @throws RequestFailed when there is none, or it may not be followed
+     * @throws RequestFailed if there is no subscription or it is not allowed
      */
     TagSelection selectionOf(
             PullMessage request,
@@ -169,7 +169,7 @@ public final class PullRules {
         return subscribed.tags();
     }
 
-    private static RequestFailed forbidden(String why) {
-        return new RequestFailed(ResponseCode.NO_PERMISSION, why);
+    private static RequestFailed forbidden(String remark) {
+        return new RequestFailed(ResponseCode.NO_PERMISSION, remark);
     }
 }

@@ -1,12 +1,12 @@
 package io.pharos.broker.pull;
 
 /**
- * What pulls need to know of the broker. Immutable.
+ * The broker settings that pulls need. Immutable.
  *
- * @param longPolling whether pulls are held until there are messages
- * @param shortPollingMillis how long they are held when they are not
- * @param litePull whether LITE_PULL_MESSAGE is answered
- * @param mostWaiting pulls held at once, of one connection no more than are free; further ones are answered SYSTEM_BUSY, on
- *     which stock consumers come again after a second
+ * @param longPolling whether pulls wait until messages arrive
+ * @param shortPollingMillis how long pulls wait if long polling is disabled
+ * @param litePull whether LITE_PULL_MESSAGE is served
+ * @param mostWaiting the maximum number of long polls; one connection may hold no more than remain free. Further pulls
+ *     get SYSTEM_BUSY, which Apache RocketMQ's consumers retry after a second
  */
 public record PullSettings(boolean longPolling, long shortPollingMillis, boolean litePull, int mostWaiting) {}

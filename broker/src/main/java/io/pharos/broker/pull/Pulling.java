@@ -37,7 +37,7 @@ public final class Pulling implements ArrivalListener {
     private static final int RETAINED_PER_PULL = 600;
     private static final Duration MAX_HOLD = Duration.ofMinutes(2);
 
-    /** Apache RocketMQ's clients wait for 30 s, so a read that has queued for longer than this would be for nobody. */
+    /** Apache RocketMQ's clients wait for 30 s, so a read that has queued for longer than this would be wasted. */
     private static final Duration DISK_TIMEOUT = Duration.ofSeconds(20);
 
     private final MessageStore store;
@@ -54,10 +54,10 @@ public final class Pulling implements ArrivalListener {
     private final EarlyPulls early;
 
     /**
-     * Reads from a store; nothing is held before {@link #start}.
+     * Creates the service. Long polls do not expire before {@link #start}.
      *
-     * @param observer is told of what was given out
-     * @param disk waits for old messages; what it refuses is answered as the dispatcher answers that
+     * @param observer notified of delivered messages
+     * @param disk runs reads of old messages; a task that it rejects gets the dispatcher's usual response
      */
     public Pulling(
             MessageStore store,
@@ -70,7 +70,7 @@ public final class Pulling implements ArrivalListener {
         this(store, rules, progress, settings, clock, observer, disk, new SqlFilters(disk, clock));
     }
 
-    /** The same with SQL92 filters. */
+    /** Creates the service with the given SQL92 filters. */
     public Pulling(
             MessageStore store,
             PullRules rules,
@@ -92,7 +92,7 @@ public final class Pulling implements ArrivalListener {
                 new LongPolls(new LocalQueues(store), clock));
     }
 
-    /** The same with a registry that it shares with pop. Not part of the public API. */
+    /** Creates the service with a long poll registry that it shares with pop. Not part of the public API. */
     public Pulling(
             MessageStore store,
             PullRules rules,
@@ -114,7 +114,7 @@ public final class Pulling implements ArrivalListener {
         this.disk = disk;
         LongPollQuota quota = polls.newQuota("waiting_pulls", settings.mostWaiting(), RETAINED_PER_PULL);
         reader = new PullReader(polls.source(), progress, observer, filters, disk, clock);
-        held = new HeldPulls(polls, quota, reader, this::elsewhere, clock);
+        held = new HeldPulls(polls, quota, reader, this::pendingReset, clock);
         early = new EarlyPulls(quota);
     }
 
@@ -124,29 +124,29 @@ public final class Pulling implements ArrivalListener {
         rules.configure(next);
     }
 
-    /** Answers pulls that have been held long enough from now on. */
+    /** Starts the timers that respond to expired long polls. */
     public void start(Scheduler scheduler) {
         polls.start(scheduler);
         Scheduler.Cancellation unused = scheduler.every(EARLY_CHECK_PERIOD, this::resumeEarlyPulls);
     }
 
-    /** Who may read what. */
+    /** The permission and subscription checks. */
     public PullRules rules() {
         return rules;
     }
 
-    /** Pulls that are held now. */
+    /** The number of pulls that are waiting now. */
     public int waiting() {
         return held.size() + early.size();
     }
 
-    /** Answers PULL_MESSAGE and LITE_PULL_MESSAGE. */
+    /** Handles PULL_MESSAGE and LITE_PULL_MESSAGE. */
     public CompletionStage<Reply> pull(PullMessage request, Exchange exchange) {
         try {
             String logId = request.has(PullMessage.BULK) ? progress.logId() : null;
             return logId == null ? begin(request, exchange) : beginInLog(request, exchange, logId);
         } catch (RequestFailed refusal) {
-            throw noted(request, exchange.connection(), refusal);
+            throw recordRefusal(request, exchange.connection(), refusal);
         }
     }
 
@@ -166,8 +166,8 @@ public final class Pulling implements ArrivalListener {
                 reply.code(), reply.remark(), ContinuedPull.withLogId(reply.ext(), logId), reply.body(), reply.lent()));
     }
 
-    private RequestFailed noted(PullMessage request, Connection connection, RequestFailed refusal) {
-        // Who has gone while his pull waited is not kept from anything.
+    private RequestFailed recordRefusal(PullMessage request, Connection connection, RequestFailed refusal) {
+        // A consumer that disconnected while its pull waited is not blocked by the rejection.
         if (connection.isOpen()) {
             progress.refused(
                     request.consumerGroup(), request.topic(), request.queueId(), connection.id(), refusal.remark());
@@ -200,50 +200,50 @@ public final class Pulling implements ArrivalListener {
     private CompletionStage<Reply> awaitHeartbeat(PullMessage request, Connection connection, long deadlineNanos) {
         EarlyPulls.Early pull = new EarlyPulls.Early(request, connection, deadlineNanos, new CompletableFuture<>());
         early.add(pull);
-        // A heartbeat that came between the look and the entry has woken nobody.
+        // A heartbeat that arrived between the check and the registration has not woken this pull.
         if ((polls.isReleased() || !isEarly(pull)) && early.take(pull)) {
-            pullAfterAll(pull);
+            resumePull(pull);
         }
-        return pull.answer();
+        return pull.response();
     }
 
     /**
-     * A client has said what it subscribes, or that this is as before.
+     * Resumes the pulls that waited for a connection's heartbeat.
      *
-     * @return whether it pulls by what it has not said all the same
+     * @return whether the client still has pulls for a subscription that it has not reported
      */
     public boolean subscribed(Connection connection) {
-        early.take(connection.id(), pull -> !isEarly(pull)).forEach(this::pullAfterAll);
+        early.take(connection.id(), pull -> !isEarly(pull)).forEach(this::resumePull);
         return early.isAny(connection.id());
     }
 
-    private void pullAfterAll(EarlyPulls.Early pull) {
-        // It has waited for a part of the time that its client gives it.
+    private void resumePull(EarlyPulls.Early pull) {
+        // The pull has already used part of its suspend time.
         long leftNanos = Math.max(0, pull.deadlineNanos() - clock.monotonicNanos());
         PullMessage request = pull.request().suspendedFor(TimeUnit.NANOSECONDS.toMillis(leftNanos));
         Connection connection = pull.connection();
-        CompletableFuture<Reply> answer = pull.answer();
+        CompletableFuture<Reply> result = pull.response();
         try {
             CompletionStage<Reply> unused = pull(request, connection, rules.subscribed(request, connection))
                     .whenComplete((reply, failure) -> {
                         if (failure == null) {
-                            answer.complete(reply);
+                            result.complete(reply);
                         } else {
-                            answer.completeExceptionally(failure);
+                            result.completeExceptionally(failure);
                         }
                     });
         } catch (RequestFailed refusal) {
-            answer.completeExceptionally(noted(request, connection, refusal));
+            result.completeExceptionally(recordRefusal(request, connection, refusal));
         } catch (RuntimeException failure) {
-            // Others wait behind it, and this one for an answer.
-            answer.completeExceptionally(failure);
+            // Other pulls wait to be resumed after this one, and this one needs a response.
+            result.completeExceptionally(failure);
         }
     }
 
     private CompletionStage<Reply> pull(
             PullMessage request, Connection connection, PullGroups.@Nullable Subscribed subscribed) {
         TagSelection tags = rules.selectionOf(request, connection, subscribed, filters);
-        // The first look into a queue's files takes the disk, and a commit looks too.
+        // The first access to a queue's files blocks on disk I/O, and a commit accesses them too.
         return polls.source().isUnopened(request.topic(), request.queueId())
                 ? offload(disk, request, connection, () -> pullOpened(request, connection, subscribed, tags))
                 : pullOpened(request, connection, subscribed, tags);
@@ -263,13 +263,13 @@ public final class Pulling implements ArrivalListener {
                     request.commitOffset(),
                     connection.id());
         }
-        OptionalLong elsewhere = elsewhere(request);
-        if (elsewhere.isPresent()) {
-            if (!isSharing && request.queueOffset() < elsewhere.getAsLong()) {
-                // A consumer that can seek is notified once. If it asks again, it rewinds on purpose.
+        OptionalLong resetTarget = pendingReset(request);
+        if (resetTarget.isPresent()) {
+            if (!isSharing && request.queueOffset() < resetTarget.getAsLong()) {
+                // A consumer that can seek is notified once. If it repeats the request, it rewinds on purpose.
                 progress.endReset(request.consumerGroup(), request.topic(), request.queueId());
             }
-            return CompletableFuture.completedFuture(reader.moved(request, elsewhere.getAsLong()));
+            return CompletableFuture.completedFuture(reader.moved(request, resetTarget.getAsLong()));
         }
         if (!isSharing) {
             progress.seek(request.consumerGroup(), request.topic(), request.queueId(), request.queueOffset());
@@ -311,16 +311,16 @@ public final class Pulling implements ArrivalListener {
                                 .thenCompose(read -> respond(request, connection, tags, read))
                                 .whenComplete((reply, failure) -> {
                                     if (failure != null && failure.getCause() instanceof RequestFailed refusal) {
-                                        noted(request, connection, refusal);
+                                        recordRefusal(request, connection, refusal);
                                     }
                                 }));
     }
 
     /**
-     * Where a group was put that a pull does not go on at. It is told until a pull follows: an answer may be lost, and stock
-     * consumers of 4.9 commit for 10 s what was before.
+     * Returns the target of a pending reset, unless the pull starts there. The target is repeated until a pull follows
+     * it, because a response may be lost, and Apache RocketMQ 4.9 consumers commit their old offset for 10 s.
      */
-    private OptionalLong elsewhere(PullMessage request) {
+    private OptionalLong pendingReset(PullMessage request) {
         OptionalLong reset = progress.findReset(request.consumerGroup(), request.topic(), request.queueId());
         if (reset.isPresent() && reset.getAsLong() == request.queueOffset()) {
             progress.endReset(request.consumerGroup(), request.topic(), request.queueId());
@@ -339,9 +339,11 @@ public final class Pulling implements ArrivalListener {
         held.deleted(topic);
     }
 
-    /** Whoever else is served by the event loop that this pull came on must not wait for the disk or a filter. */
+    /**
+     * Runs work on another executor, so that the event loop's other connections do not wait for the disk or a filter.
+     */
     private CompletionStage<Reply> offload(
-            Executor executor, PullMessage request, Connection connection, Supplier<CompletionStage<Reply>> answer) {
+            Executor executor, PullMessage request, Connection connection, Supplier<CompletionStage<Reply>> task) {
         long since = clock.monotonicNanos();
         return CompletableFuture.supplyAsync(
                         () -> {
@@ -350,12 +352,12 @@ public final class Pulling implements ArrivalListener {
                                 if (!connection.isOpen() || waited > DISK_TIMEOUT.toNanos()) {
                                     throw new RequestFailed(
                                             ResponseCode.SYSTEM_BUSY,
-                                            "too many consumers ask for old messages or use slow filters; reads are behind by "
+                                            "too many consumers read old messages or use slow filters; reads are behind by "
                                                     + waited / 1_000_000 + " ms");
                                 }
-                                return answer.get();
+                                return task.get();
                             } catch (RequestFailed refusal) {
-                                throw noted(request, connection, refusal);
+                                throw recordRefusal(request, connection, refusal);
                             }
                         },
                         executor)
@@ -365,9 +367,9 @@ public final class Pulling implements ArrivalListener {
     private CompletionStage<Reply> respond(
             PullMessage request, Connection connection, TagSelection tags, ReadResult result) {
         long holdMillis = holdMillis(request);
-        boolean nothing =
+        boolean isEmpty =
                 PullReader.responseCode(result.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;
-        return nothing && holdMillis > 0 && !polls.isReleased()
+        return isEmpty && holdMillis > 0 && !polls.isReleased()
                 ? held.hold(request, connection, tags, result.next(), deadline(holdMillis))
                 : CompletableFuture.completedFuture(reader.reply(request, connection, result));
     }
@@ -392,14 +394,14 @@ public final class Pulling implements ArrivalListener {
 
     private void resumeEarlyPulls() {
         long now = clock.monotonicNanos();
-        // A consumer that was taken for lost is a member again without a heartbeat.
+        // An evicted consumer can become a member again without a heartbeat.
         early.take(pull -> now - pull.deadlineNanos() >= 0 || !pull.connection().isOpen() || !isEarly(pull))
-                .forEach(this::pullAfterAll);
+                .forEach(this::resumePull);
     }
 
     /** Responds to all long polls and holds none any more, because the broker stops. */
     public void releaseAll() {
         polls.releaseAll();
-        early.take(pull -> true).forEach(this::pullAfterAll);
+        early.take(pull -> true).forEach(this::resumePull);
     }
 }

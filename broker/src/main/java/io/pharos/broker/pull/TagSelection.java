@@ -7,29 +7,32 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that a member wants: by the tag hashes that consume queues hold, or by an SQL92 filter. Immutable. */
+/**
+ * The messages that a member subscribes to: by the tag hashes that consume queues hold, or by an SQL92 filter.
+ * Immutable.
+ */
 public final class TagSelection implements TagFilter {
-    /** Everything. */
+    /** Selects all messages. */
     public static final TagSelection ALL = new TagSelection(null);
 
     private final int @Nullable [] codes;
 
-    /** What others want; null when nobody wants anything else. */
+    /** The selection of the other members; null if they subscribe to nothing else. */
     private final @Nullable TagSelection others;
 
-    private final Runnable passedOver;
+    private final Runnable onSkipped;
 
     private final @Nullable Function<String, @Nullable String> sqlByTopic;
 
     private TagSelection(
             int @Nullable [] codes,
             @Nullable TagSelection others,
-            Runnable passedOver,
+            Runnable onSkipped,
             @Nullable Function<String, @Nullable String> sqlByTopic) {
         this.sqlByTopic = sqlByTopic;
         this.codes = codes;
         this.others = others;
-        this.passedOver = passedOver;
+        this.onSkipped = onSkipped;
     }
 
     private TagSelection(int @Nullable [] codes) {
@@ -55,7 +58,7 @@ public final class TagSelection implements TagFilter {
         return sqlByTopic == null ? null : sqlByTopic.apply(topic);
     }
 
-    /** The selection of hashes; of all messages when there are none. */
+    /** Selects by tag hashes, or selects all messages if there are none. */
     public static TagSelection of(int[] codes) {
         if (codes.length == 0) {
             return ALL;
@@ -65,7 +68,9 @@ public final class TagSelection implements TagFilter {
         return new TagSelection(sorted);
     }
 
-    /** Reads {@code a || b}; nothing and {@code *} are everything. Source: the original's {@code FilterAPI}. */
+    /**
+     * Parses {@code a || b}. An empty expression and {@code *} select all. Source: Apache RocketMQ's {@code FilterAPI}.
+     */
     public static TagSelection parse(@Nullable String expression) {
         if (expression == null || expression.isBlank() || expression.trim().equals("*")) {
             return ALL;
@@ -77,22 +82,23 @@ public final class TagSelection implements TagFilter {
                 .toArray());
     }
 
-    /** The same, which tells of each message that it does not take and others want. */
+    /** Returns the same selection, which also reports each message that it skips and {@code wanted} matches. */
     public TagSelection beside(TagSelection wanted, Runnable missed) {
         return codes == null || wanted.isSql() ? this : new TagSelection(codes, wanted, missed, null);
     }
 
-    /** What at least one of some takes, of which there is one at least. */
-    public static TagSelection anyOf(List<TagSelection> some) {
-        return some.stream().anyMatch(one -> one.codes == null)
+    /** Returns the union of one or more selections. */
+    public static TagSelection anyOf(List<TagSelection> selections) {
+        return selections.stream().anyMatch(selection -> selection.codes == null)
                 ? ALL
-                : of(some.stream()
-                        .flatMapToInt(one -> one.codes == null ? IntStream.empty() : Arrays.stream(one.codes))
+                : of(selections.stream()
+                        .flatMapToInt(selection ->
+                                selection.codes == null ? IntStream.empty() : Arrays.stream(selection.codes))
                         .distinct()
                         .toArray());
     }
 
-    /** Whether it takes everything. */
+    /** Whether all messages are selected. */
     public boolean isAll() {
         return codes == null && !isSql();
     }
@@ -103,7 +109,7 @@ public final class TagSelection implements TagFilter {
             return true;
         }
         if (others != null && others.matches(tagsCode)) {
-            passedOver.run();
+            onSkipped.run();
         }
         return false;
     }

@@ -1,4 +1,4 @@
-/** What goes out: messages that consumers pull, at once or as soon as there are any. */
+/** Serves pulls, either at once or by long polling. */
 @NullMarked
 package io.pharos.broker.pull;
 

@@ -3,7 +3,9 @@ package io.pharos.broker.registration;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Pauses that double, each cut by up to a half at random so that brokers do not come in step. Not thread-safe. */
+/**
+ * Exponential backoff. Jitter shortens each pause by up to half, so that brokers do not retry in step. Not thread-safe.
+ */
 final class Backoff {
     private final RegistrarSettings.Pauses pauses;
     private final RandomGenerator random;

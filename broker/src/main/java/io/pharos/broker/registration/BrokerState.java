@@ -3,10 +3,10 @@ package io.pharos.broker.registration;
 import io.pharos.protocol.broker.TopicTable;
 
 /**
- * What a broker announces. Immutable.
+ * The state that a broker registers. Immutable.
  *
- * @param topics with their own permissions; the original's system topics should be among them, by which Pharos name
- *     servers tell whole registrations from parts
- * @param permission the broker's own: {@link io.pharos.protocol.route.Permission} bits; 6 in normal service
+ * @param topics the topics with their own permissions. They should include Apache RocketMQ's system topics, by which
+ *     Pharos name servers distinguish full registrations from partial ones
+ * @param permission the broker's own {@link io.pharos.protocol.route.Permission} bits; 6 in normal service
  */
 public record BrokerState(TopicTable topics, int permission) {}

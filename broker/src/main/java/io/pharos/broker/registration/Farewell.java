@@ -4,14 +4,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How the broker's leave was taken. Immutable.
+ * The result of unregistering from the name servers. Immutable.
  *
- * @param told name servers that confirmed it
- * @param untold those that did not, with the reason: they learn it from the end of the connection, or after the time of
- *     silence
+ * @param told the name servers that confirmed it
+ * @param untold the others, with the reason; they detect the closed connection or a heartbeat timeout
  */
 public record Farewell(List<String> told, Map<String, String> untold) {
-    /** Copies both. */
+    /** Copies both collections. */
     public Farewell {
         told = List.copyOf(told);
         untold = Map.copyOf(untold);

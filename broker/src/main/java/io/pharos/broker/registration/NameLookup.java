@@ -11,33 +11,33 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Collectors;
 
-/** Asks which addresses a host name has now. */
+/** Resolves a host name to its current addresses. */
 @FunctionalInterface
 public interface NameLookup {
 
     /**
-     * Looks a name up without blocking.
+     * Resolves a name without blocking.
      *
-     * @return addresses as text; fails when the name is not known
+     * @return the addresses as text; fails if the name is unknown
      */
     CompletionStage<Set<String>> addressesOf(String host);
 
     /**
-     * The system's lookup.
+     * Returns the system's resolver.
      *
-     * @param blocking runs it: an answer may take seconds
+     * @param blocking runs the lookups, which may take seconds
      */
     static NameLookup system(Executor blocking) {
         return host -> {
             try {
-                return CompletableFuture.supplyAsync(() -> ask(host), blocking);
+                return CompletableFuture.supplyAsync(() -> resolve(host), blocking);
             } catch (RejectedExecutionException full) {
                 return CompletableFuture.failedFuture(full);
             }
         };
     }
 
-    private static Set<String> ask(String host) {
+    private static Set<String> resolve(String host) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host))
                     .map(InetAddress::getHostAddress)

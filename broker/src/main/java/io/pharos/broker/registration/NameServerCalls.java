@@ -12,33 +12,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What comes from name servers by itself: their questions and the end of their connections. Made before the client whose
- * connections it listens to; the registrar joins when it is made. Thread-safe.
+ * Handles requests from name servers and the closing of their connections. It is created before the client whose
+ * connections it listens to; the registrar attaches itself later. Thread-safe.
  */
 public final class NameServerCalls implements ConnectionListener {
     private volatile @Nullable Consumer<Connection> registrar;
 
     /**
-     * Answers what name servers ask over the connections that the broker made.
+     * Registers the handlers for requests that name servers send over the broker's outgoing connections.
      *
-     * @param table of the client that makes them
+     * @param table the request table of the client that opens those connections
      */
     public RequestTable.Builder enterInto(RequestTable.Builder table) {
-        // Any answer is a sign of life; this one says that the broker knows what it was asked.
+        // Any response proves liveness. This one also shows that the broker understood the probe.
         return enterIntoServer(table).onEventLoop(Probe.SPEC, Handler.answering((request, exchange) -> Reply.OK));
     }
 
     /**
-     * Answers what name servers send to the broker's own port: both kinds tell a change in a group over a connection of
-     * their own. A master has nothing to do then.
+     * Registers the handlers for requests to the broker's own port. Both Apache RocketMQ and Pharos name servers report
+     * a change in a broker group over a connection of their own. A master has nothing to do then.
      *
-     * @param table of the broker's server
+     * @param table the request table of the broker's server
      */
     public RequestTable.Builder enterIntoServer(RequestTable.Builder table) {
         return table.onEventLoop(NotifyMinBrokerIdChange.SPEC, Handler.answering((request, exchange) -> Reply.OK));
     }
 
-    /** Tells a registrar of the ends of connections. */
+    /** Sets the registrar that is notified of closed connections. */
     void deliverTo(Consumer<Connection> closed) {
         registrar = closed;
     }

@@ -7,6 +7,6 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface NameServerConnector {
 
-    /** A connection to {@code host:port}, whose name is resolved anew; fails with {@link java.io.IOException}. */
+    /** Connects to {@code host:port}, resolving the name again each time. Fails with {@link java.io.IOException}. */
     CompletableFuture<Connection> connect(String address);
 }

@@ -13,24 +13,27 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Finds the name servers that share a name. Answers are worked on by the scheduler's thread. */
+/** Finds the name servers that share a DNS name. Lookup results are processed on the scheduler's thread. */
 final class NameServerDiscovery {
     private final List<String> names;
     private final NameLookup lookup;
     private final Scheduler scheduler;
     private final Consumer<Set<String>> found;
 
-    /** By name what the latest answer gave. */
+    /** The latest lookup result, by name. */
     private final Map<String, Set<String>> latest = new HashMap<>();
 
-    /** The same with what the answer before gave: a name server that is missing once may be back at once. Without names that nobody has answered for yet. */
+    /**
+     * The union of the last two results, by name, because a name server that is missing once may return at once. Names
+     * without any result yet are absent.
+     */
     private final Map<String, Set<String>> wanted = new HashMap<>();
 
     /**
-     * Looks for nothing yet.
+     * Does not look anything up yet.
      *
-     * @param names {@code host:port} of each
-     * @param found is given the addresses of all name servers after each answer
+     * @param names each as {@code host:port}
+     * @param found receives the addresses of all name servers after each lookup
      */
     NameServerDiscovery(Collection<String> names, NameLookup lookup, Scheduler scheduler, Consumer<Set<String>> found) {
         this.names = List.copyOf(names);
@@ -39,16 +42,16 @@ final class NameServerDiscovery {
         this.found = found;
     }
 
-    /** Each answer counts when it comes: a name that nobody answers for holds up no other. */
-    void look() {
+    /** Looks up all names. Each result is applied when it arrives, so a lookup that hangs delays no other. */
+    void refresh() {
         for (String name : names) {
-            CompletionStage<Void> unused =
-                    ask(name).thenAccept(addresses -> scheduler.schedule(Duration.ZERO, () -> take(name, addresses)));
+            CompletionStage<Void> unused = resolve(name)
+                    .thenAccept(addresses -> scheduler.schedule(Duration.ZERO, () -> update(name, addresses)));
         }
     }
 
-    /** The addresses that a name has; none when that cannot be told. */
-    private CompletionStage<Set<String>> ask(String name) {
+    /** Returns the addresses of a name; none if the lookup fails. */
+    private CompletionStage<Set<String>> resolve(String name) {
         int colon = name.lastIndexOf(':');
         return lookup.addressesOf(name.substring(0, colon))
                 .handle((hosts, unknown) -> hosts == null
@@ -58,9 +61,9 @@ final class NameServerDiscovery {
                                 .collect(Collectors.toUnmodifiableSet()));
     }
 
-    private void take(String name, Set<String> now) {
+    private void update(String name, Set<String> now) {
         if (now.isEmpty()) {
-            // A name that was never known stands for itself, so that its name server is seen to be missing.
+            // A name that has never resolved is used as it is, so that its name server is reported as missing.
             wanted.putIfAbsent(name, Set.of(name));
         } else {
             Set<String> both = new TreeSet<>(now);

@@ -29,44 +29,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One name server: the connection to it, and what it has been told. Everything but {@link #status} happens on the
- * registrar's thread; nothing blocks, so that one name server never waits for another.
+ * The connection to one name server and the state of the registration there. Everything except {@link #status} runs on
+ * the registrar's thread. Nothing blocks, so one name server never delays another.
  *
- * <p>Between registrations the heartbeat is QUERY_DATA_VERSION (322), asked as a question. To both kinds of name server it
- * costs no more than BROKER_HEARTBEAT (904): each touches a timestamp and compares three numbers. But only its answer
- * tells that the name server has forgotten the broker or holds another version; 904 is answered 0 even for a broker that
- * is not known. An unchanged registration would tell as little, and the original decodes it whole each time.
+ * <p>Between registrations, the heartbeat is QUERY_DATA_VERSION (322), sent as a two-way request. On both Apache
+ * RocketMQ and Pharos name servers it costs no more than BROKER_HEARTBEAT (904): each updates a timestamp and compares
+ * three numbers. But only its response shows that the name server has forgotten the broker or holds another version;
+ * 904 returns code 0 even for an unknown broker. An unchanged registration would show no more, and Apache RocketMQ
+ * decodes it in full each time.
  */
 final class NameServerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NameServerLink.class);
 
     private final String address;
-    private final LinkSurroundings around;
+    private final LinkContext context;
     private final Backoff reconnect;
-    private final Backoff refused;
-    private final NameServerCopy copy = new NameServerCopy();
+    private final Backoff rejectionBackoff;
+    private final NameServerView view = new NameServerView();
     private volatile NameServerStatus status;
 
     private @Nullable Connection connection;
     private Scheduler.@Nullable Cancellation timer;
     private boolean connecting;
     private boolean registering;
-    private boolean asking;
-    private boolean held;
+    private boolean heartbeatInFlight;
+    private boolean isBackingOff;
 
-    private long lastWholeNanos;
-    private int movedSeen;
-    private @Nullable CompletableFuture<Void> leaving;
-    private boolean leaveSent;
+    private long lastFullNanos;
+    private int lookupMisses;
+    private @Nullable CompletableFuture<Void> unregistration;
+    private boolean unregisterSent;
 
-    /** Wait until nothing is due; completed as well when that cannot be had soon. */
+    /** Completed when nothing is pending, or when that cannot be reached soon. */
     private List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
 
-    NameServerLink(String address, LinkSurroundings around) {
+    NameServerLink(String address, LinkContext context) {
         this.address = address;
-        this.around = around;
-        this.reconnect = new Backoff(around.settings().reconnect(), around.random());
-        this.refused = new Backoff(around.settings().refused(), around.random());
+        this.context = context;
+        this.reconnect = new Backoff(context.settings().reconnect(), context.random());
+        this.rejectionBackoff = new Backoff(context.settings().refused(), context.random());
         this.status = NameServerStatus.unknown(address);
     }
 
@@ -74,7 +75,7 @@ final class NameServerLink {
         return address;
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     NameServerStatus status() {
         return status;
     }
@@ -83,144 +84,146 @@ final class NameServerLink {
         connect();
     }
 
-    /** Something is to be announced. */
-    void changed(Due what) {
-        copy.lacks(what);
-        announce();
+    /** Registers changed topics. */
+    void changed(PendingTopics topics) {
+        view.markPending(topics);
+        register();
     }
 
     /**
-     * Completes when the name server has been told of all changes up to now, or cannot be told soon: when there is no
-     * connection, or it refuses.
+     * Completes when the name server has all changes so far, or cannot get them soon because there is no connection or
+     * it rejects the registration.
      */
-    CompletableFuture<@Nullable Void> told() {
-        CompletableFuture<@Nullable Void> told = new CompletableFuture<>();
-        waiting.add(told);
-        if (connection == null || held || leaving != null || (!registering && copy.isComplete())) {
+    CompletableFuture<@Nullable Void> whenUpToDate() {
+        CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+        waiting.add(done);
+        if (connection == null || isBackingOff || unregistration != null || (!registering && view.isComplete())) {
             endWaiting();
         }
-        return told;
+        return done;
     }
 
     private void endWaiting() {
         List<CompletableFuture<@Nullable Void>> ended = waiting;
         waiting = new ArrayList<>();
-        ended.forEach(told -> told.complete(null));
+        ended.forEach(done -> done.complete(null));
     }
 
-    /** A connection has ended, perhaps this link's. */
+    /** Called when any name server connection has closed, which may be this link's. */
     void connectionClosed(Connection ended) {
         if (ended.equals(connection)) {
             lost("the connection was closed");
         }
     }
 
-    /** Asks whether the name in the address still means the host that is connected. */
+    /** Checks whether the name in the address still resolves to the connected host. */
     void lookUp() {
-        Connection over = connection;
+        Connection current = connection;
         String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
-        if (over == null || isLiteral(host)) {
+        if (current == null || isLiteral(host)) {
             return;
         }
-        var unused = around.lookup()
+        var unused = context.lookup()
                 .addressesOf(host)
                 .whenComplete((addresses, failure) -> later(() -> {
-                    if (addresses != null && over.equals(connection)) {
+                    if (addresses != null && current.equals(connection)) {
                         lookedUp(addresses);
                     }
                 }));
     }
 
     /**
-     * Takes leave, after what is under way.
+     * Unregisters, after any registration in flight.
      *
-     * @return completes when the name server has confirmed it, else fails with the reason, within the bound
+     * @return completes when the name server has confirmed it, or fails with the reason, within the timeout
      */
-    CompletableFuture<Void> leave(Duration bound) {
+    CompletableFuture<Void> unregister(Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (leaving != null) {
-            return leaving;
+        if (unregistration != null) {
+            return unregistration;
         }
-        leaving = done;
+        unregistration = done;
         endWaiting();
         cancelTimer();
-        timer = around.scheduler()
+        timer = context.scheduler()
                 .schedule(
-                        bound,
-                        () -> left(new TimeoutException(
-                                "no response to the unregistration within " + bound.toMillis() + " ms")));
+                        timeout,
+                        () -> unregistered(new TimeoutException(
+                                "no response to the unregistration within " + timeout.toMillis() + " ms")));
         if (connection == null) {
             if (!connecting) {
                 connect();
             }
         } else if (!registering) {
-            sendLeave();
+            sendUnregister();
         }
         return done;
     }
 
     private void lookedUp(Set<String> addresses) {
-        Connection over = Objects.requireNonNull(connection, "connection");
-        if (addresses.isEmpty() || addresses.contains(over.host())) {
-            movedSeen = 0;
+        Connection current = Objects.requireNonNull(connection, "connection");
+        if (addresses.isEmpty() || addresses.contains(current.host())) {
+            lookupMisses = 0;
             return;
         }
-        // A name server of names may give another part of a long list each time.
-        movedSeen++;
-        if (movedSeen > 1) {
-            drop("its name no longer resolves to " + over.host());
+        // A DNS server may return a different part of a long list each time.
+        lookupMisses++;
+        if (lookupMisses > 1) {
+            drop("its name no longer resolves to " + current.host());
         }
     }
 
     private void connect() {
         connecting = true;
-        CompletableFuture<Connection> unused = around.connector()
+        CompletableFuture<Connection> unused = context.connector()
                 .connect(address)
-                .whenComplete((made, failure) -> later(() -> {
+                .whenComplete((opened, failure) -> later(() -> {
                     connecting = false;
-                    connected(made, failure);
+                    connected(opened, failure);
                 }));
     }
 
-    private void connected(@Nullable Connection made, @Nullable Throwable failure) {
-        if (leaving != null && leaving.isDone()) {
-            // Too late for a farewell as well: the broker may be registered there again by another link.
-            if (made != null) {
-                made.close();
+    private void connected(@Nullable Connection opened, @Nullable Throwable failure) {
+        if (unregistration != null && unregistration.isDone()) {
+            // It is also too late to unregister, because another link may have registered the broker there again.
+            if (opened != null) {
+                opened.close();
             }
             return;
         }
-        if (made == null || !made.isOpen()) {
+        if (opened == null || !opened.isOpen()) {
             lost(failure == null ? "the connection was closed" : reasonOf(failure));
             return;
         }
-        connection = made;
-        made.noticeLossWithin(around.settings().lossWithin());
-        if (leaving != null) {
-            sendLeave();
+        connection = opened;
+        opened.noticeLossWithin(context.settings().lossWithin());
+        if (unregistration != null) {
+            sendUnregister();
         } else {
-            announce();
+            register();
         }
     }
 
-    /** Sends what is due, unless something is under way or a refused registration is waited for. */
-    private void announce() {
-        if (connection == null || registering || held || leaving != null) {
+    /**
+     * Registers the pending topics, unless a registration is in flight or the link is backing off after a rejection.
+     */
+    private void register() {
+        if (connection == null || registering || isBackingOff || unregistration != null) {
             return;
         }
-        if (copy.isComplete()) {
+        if (view.isComplete()) {
             endWaiting();
-            rest();
+            scheduleNext();
             return;
         }
-        Announcement next;
+        EncodedRegistration next;
         try {
-            next = around.announcer().of(copy.takeDue());
+            next = context.encoder().of(view.takePending());
         } catch (RuntimeException failure) {
-            if (around.noise().allows()) {
+            if (context.logLimiter().allows()) {
                 LOG.error("building the registration failed address=[{}]", address, failure);
             }
-            hold("it could not be built: " + reasonOf(failure));
+            backOff("it could not be built: " + reasonOf(failure));
             return;
         }
         registering = true;
@@ -228,137 +231,138 @@ final class NameServerLink {
         send(next, 0);
     }
 
-    private void send(Announcement what, int piece) {
-        Announcement.Body body = what.bodies().get(piece);
-        call(request(body), around.settings().registrationTimeout(), answer -> {
-            if (answer.code() != ResponseCode.SUCCESS) {
+    private void send(EncodedRegistration registration, int piece) {
+        EncodedRegistration.Body body = registration.bodies().get(piece);
+        call(request(body), context.settings().registrationTimeout(), response -> {
+            if (response.code() != ResponseCode.SUCCESS) {
                 registering = false;
-                hold("the registration was refused with code " + answer.code() + ": " + answer.remark());
-            } else if (leaving != null) {
+                backOff("the registration was refused with code " + response.code() + ": " + response.remark());
+            } else if (unregistration != null) {
                 registering = false;
-                sendLeave();
-            } else if (piece + 1 < what.bodies().size()) {
-                send(what, piece + 1);
+                sendUnregister();
+            } else if (piece + 1 < registration.bodies().size()) {
+                send(registration, piece + 1);
             } else {
                 registering = false;
-                took(what, answer);
+                accepted(registration, response);
             }
         });
     }
 
-    private RegisterBroker request(Announcement.Body body) {
-        BrokerIdentity self = around.self();
+    private RegisterBroker request(EncodedRegistration.Body body) {
+        BrokerIdentity self = context.self();
         return new RegisterBroker(
                 self.name(),
                 self.address(),
                 self.cluster(),
-                around.profile().get().haAddress(),
-                around.profile().get().brokerId(),
+                context.profile().get().haAddress(),
+                context.profile().get().brokerId(),
                 null,
                 false,
                 body.compressed(),
                 body.crc32(),
-                around.profile().get().zone(),
+                context.profile().get().zone(),
                 body.bytes().duplicate());
     }
 
-    private void took(Announcement what, Command answer) {
+    private void accepted(EncodedRegistration registration, Command response) {
         if (!status.registered()) {
             LOG.info(
                     "registered with name server address=[{}] topics=[{}] bytes=[{}]",
                     address,
-                    what.names().size(),
-                    what.bytes());
+                    registration.names().size(),
+                    registration.bytes());
         }
         reconnect.reset();
-        refused.reset();
-        copy.took(what);
-        status = status.took(around.clock().wallMillis(), what.whole() ? what.bytes() : -1);
-        if (what.whole()) {
-            lastWholeNanos = around.clock().monotonicNanos();
+        rejectionBackoff.reset();
+        view.accepted(registration);
+        status = status.accepted(context.clock().wallMillis(), registration.full() ? registration.bytes() : -1);
+        if (registration.full()) {
+            lastFullNanos = context.clock().monotonicNanos();
         }
-        hear(answer);
-        announce();
+        readResponse(response);
+        register();
     }
 
-    private void hear(Command answer) {
+    private void readResponse(Command response) {
         try {
-            around.profile().get().responses().accept(RegisterBroker.Answer.from(answer.ext()));
-            if (answer.body().hasRemaining()) {
-                around.orderTopics().accept(KvTable.decode(answer.body()).table());
+            context.profile().get().responses().accept(RegisterBroker.Answer.from(response.ext()));
+            if (response.body().hasRemaining()) {
+                context.orderTopics().accept(KvTable.decode(response.body()).table());
             }
         } catch (RequestFailed unreadable) {
-            // The registration counts all the same: what cannot be read is a table beside it.
+            // The registration still counts, because only the attached table is unreadable.
             failed("the table of ordered topics cannot be read: " + unreadable.remark(), true);
         }
     }
 
     /** Waits for the next registration or heartbeat. */
-    private void rest() {
-        if (registering || asking || connection == null) {
+    private void scheduleNext() {
+        if (registering || heartbeatInFlight || connection == null) {
             return;
         }
         cancelTimer();
-        Duration toWhole = around.settings().period().minusNanos(around.clock().monotonicNanos() - lastWholeNanos);
-        Duration heartbeat = around.settings().heartbeat();
-        timer = around.scheduler().schedule(toWhole.compareTo(heartbeat) < 0 ? toWhole : heartbeat, this::due);
+        Duration untilFull =
+                context.settings().period().minusNanos(context.clock().monotonicNanos() - lastFullNanos);
+        Duration heartbeat = context.settings().heartbeat();
+        timer = context.scheduler().schedule(untilFull.compareTo(heartbeat) < 0 ? untilFull : heartbeat, this::onTimer);
     }
 
-    private void due() {
-        long sinceWhole = around.clock().monotonicNanos() - lastWholeNanos;
-        if (sinceWhole >= around.settings().period().toNanos()) {
-            copy.lacks(Due.ALL);
-            announce();
+    private void onTimer() {
+        long sinceFull = context.clock().monotonicNanos() - lastFullNanos;
+        if (sinceFull >= context.settings().period().toNanos()) {
+            view.markPending(PendingTopics.ALL);
+            register();
         } else {
-            ask();
+            sendHeartbeat();
         }
     }
 
-    private void ask() {
-        asking = true;
-        BrokerIdentity self = around.self();
-        DataVersion version = Objects.requireNonNull(copy.version(), "version");
-        QueryDataVersion question = new QueryDataVersion(
+    private void sendHeartbeat() {
+        heartbeatInFlight = true;
+        BrokerIdentity self = context.self();
+        DataVersion version = Objects.requireNonNull(view.version(), "version");
+        QueryDataVersion query = new QueryDataVersion(
                 self.name(),
                 self.address(),
                 self.cluster(),
-                around.profile().get().brokerId(),
+                context.profile().get().brokerId(),
                 ByteBuffer.wrap(DataVersionCodec.encode(version)));
-        call(question, around.settings().heartbeatTimeout(), answer -> {
-            asking = false;
-            answered(version, answer);
+        call(query, context.settings().heartbeatTimeout(), response -> {
+            heartbeatInFlight = false;
+            onHeartbeatResponse(version, response);
         });
     }
 
-    private void answered(DataVersion asked, Command answer) {
-        if (answer.code() != ResponseCode.SUCCESS) {
-            failed("the heartbeat was refused with code " + answer.code() + ": " + answer.remark(), true);
-        } else if (!QueryDataVersion.Answer.from(answer.ext()).changed()) {
-            copy.confirmed();
-            status = status.alive(around.clock().wallMillis());
-        } else if (asked.equals(copy.version()) && !registering) {
+    private void onHeartbeatResponse(DataVersion sentVersion, Command response) {
+        if (response.code() != ResponseCode.SUCCESS) {
+            failed("the heartbeat was refused with code " + response.code() + ": " + response.remark(), true);
+        } else if (!QueryDataVersion.Answer.from(response.ext()).changed()) {
+            view.confirmed();
+            status = status.alive(context.clock().wallMillis());
+        } else if (sentVersion.equals(view.version()) && !registering) {
             failed(
                     "it holds another version than was registered, or none; if it stays so, another broker has this one's"
                             + " brokerName",
-                    !copy.denied());
+                    !view.denied());
         }
-        announce();
+        register();
     }
 
-    /** Calls over the connection; without an answer the connection is given up. */
+    /** Sends a request. The connection is dropped if no response arrives. */
     private void call(Request request, Duration timeout, Consumer<Command> then) {
-        Connection over = Objects.requireNonNull(connection, "connection");
-        CompletableFuture<Command> unused = over.call(around.settings().outgoing(request), timeout)
-                .whenComplete((answer, failure) -> later(() -> {
-                    if (!over.equals(connection)) {
+        Connection current = Objects.requireNonNull(connection, "connection");
+        CompletableFuture<Command> unused = current.call(context.settings().outgoing(request), timeout)
+                .whenComplete((response, failure) -> later(() -> {
+                    if (!current.equals(connection)) {
                         return;
                     }
-                    if (answer == null) {
+                    if (response == null) {
                         drop(failure == null ? "no answer" : reasonOf(failure));
                         return;
                     }
                     try {
-                        then.accept(answer);
+                        then.accept(response);
                     } catch (RequestFailed unreadable) {
                         drop("its response cannot be read: " + unreadable.remark());
                     }
@@ -366,80 +370,80 @@ final class NameServerLink {
     }
 
     private void drop(String reason) {
-        Connection over = Objects.requireNonNull(connection, "connection");
-        // Forgotten first: its end is no news any more.
+        Connection current = Objects.requireNonNull(connection, "connection");
+        // Cleared first, so that the close event is ignored.
         connection = null;
-        over.close();
+        current.close();
         lost(reason);
     }
 
     private void lost(String reason) {
         connection = null;
         registering = false;
-        asking = false;
-        held = false;
-        copy.lost();
-        movedSeen = 0;
+        heartbeatInFlight = false;
+        isBackingOff = false;
+        view.lost();
+        lookupMisses = 0;
         failed(reason, false);
-        if (leaving != null) {
-            left(new IOException(reason));
+        if (unregistration != null) {
+            unregistered(new IOException(reason));
             return;
         }
         cancelTimer();
-        timer = around.scheduler().schedule(reconnect.next(), this::connect);
+        timer = context.scheduler().schedule(reconnect.next(), this::connect);
     }
 
-    /** Keeps the connection and tries again later; a change meanwhile does not hurry it. */
-    private void hold(String reason) {
-        failed(reason, copy.version() != null);
-        if (leaving != null) {
-            sendLeave();
+    /** Keeps the connection and retries later. A change in the meantime does not shorten the pause. */
+    private void backOff(String reason) {
+        failed(reason, view.version() != null);
+        if (unregistration != null) {
+            sendUnregister();
             return;
         }
-        copy.lacks(Due.ALL);
-        held = true;
+        view.markPending(PendingTopics.ALL);
+        isBackingOff = true;
         cancelTimer();
-        timer = around.scheduler().schedule(refused.next(), () -> {
-            held = false;
-            announce();
+        timer = context.scheduler().schedule(rejectionBackoff.next(), () -> {
+            isBackingOff = false;
+            register();
         });
     }
 
     private void failed(String reason, boolean stillRegistered) {
         endWaiting();
-        String shown = Quoted.bounded(reason);
-        boolean news = (status.registered() && !stillRegistered) || !shown.equals(status.failure());
-        status = status.failed(around.clock().wallMillis(), shown, stillRegistered && status.registered());
-        if (news && around.noise().allows()) {
+        String bounded = Quoted.bounded(reason);
+        boolean isNew = (status.registered() && !stillRegistered) || !bounded.equals(status.failure());
+        status = status.failed(context.clock().wallMillis(), bounded, stillRegistered && status.registered());
+        if (isNew && context.logLimiter().allows()) {
             LOG.warn(
-                    "name server trouble address=[{}] registered=[{}] reason=[{}]",
+                    "name server registration or heartbeat failed address=[{}] registered=[{}] reason=[{}]",
                     address,
                     status.registered(),
-                    shown);
+                    bounded);
         }
     }
 
-    private void sendLeave() {
-        if (leaveSent) {
+    private void sendUnregister() {
+        if (unregisterSent) {
             return;
         }
-        leaveSent = true;
-        BrokerIdentity self = around.self();
-        UnregisterBroker farewell = new UnregisterBroker(
+        unregisterSent = true;
+        BrokerIdentity self = context.self();
+        UnregisterBroker unregister = new UnregisterBroker(
                 self.name(),
                 self.address(),
                 self.cluster(),
-                around.profile().get().brokerId());
-        call(farewell, around.settings().registrationTimeout(), answer -> {
-            boolean taken = answer.code() == ResponseCode.SUCCESS;
-            left(taken ? null : new IOException("code " + answer.code() + " " + answer.remark()));
+                context.profile().get().brokerId());
+        call(unregister, context.settings().registrationTimeout(), response -> {
+            boolean succeeded = response.code() == ResponseCode.SUCCESS;
+            unregistered(succeeded ? null : new IOException("code " + response.code() + " " + response.remark()));
         });
     }
 
-    private void left(@Nullable Exception failure) {
-        CompletableFuture<Void> done = Objects.requireNonNull(leaving, "leaving");
+    private void unregistered(@Nullable Exception failure) {
+        CompletableFuture<Void> done = Objects.requireNonNull(unregistration, "leaving");
         cancelTimer();
-        Connection over = connection;
+        Connection current = connection;
         connection = null;
         status = new NameServerStatus(
                 address,
@@ -449,8 +453,8 @@ final class NameServerLink {
                 status.failure(),
                 status.lastBytes(),
                 status.registrations());
-        if (over != null) {
-            over.close();
+        if (current != null) {
+            current.close();
         }
         if (failure == null) {
             done.complete(null);
@@ -467,10 +471,10 @@ final class NameServerLink {
     }
 
     private void later(Runnable action) {
-        around.scheduler().schedule(Duration.ZERO, action);
+        context.scheduler().schedule(Duration.ZERO, action);
     }
 
-    /** Whether a host is an address already: letters make a name, but for those of a colon-separated address. */
+    /** Whether a host is an IP address. Letters indicate a name, except in an IPv6 address. */
     private static boolean isLiteral(String host) {
         return host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || Character.digit(c, 10) >= 0);
     }

@@ -3,15 +3,16 @@ package io.pharos.broker.registration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the broker stands with one name server. Immutable. Times are wall-clock milliseconds, 0 for never.
+ * The state of the broker's registration with one name server. Immutable. Times are wall-clock milliseconds, 0 for
+ * never.
  *
  * @param address as configured
- * @param registeredSince when the registration that holds now began; 0 when none does
- * @param lastSuccess when it last answered a registration or a heartbeat well
- * @param lastFailure when something last went wrong
- * @param failure what that was; null when nothing has yet
- * @param lastBytes of the last whole registration that it took, all pieces together
- * @param registrations whole ones and parts that it took
+ * @param registeredSince when the current registration began; 0 if there is none
+ * @param lastSuccess when a registration or a heartbeat last succeeded
+ * @param lastFailure when the last failure happened
+ * @param failure the reason for that failure; null if there was none
+ * @param lastBytes the size of the last accepted full registration, with all its pieces
+ * @param registrations the number of accepted registrations, full and partial
  */
 public record NameServerStatus(
         String address,
@@ -22,7 +23,7 @@ public record NameServerStatus(
         long lastBytes,
         long registrations) {
 
-    /** Nothing has happened yet. */
+    /** Returns the initial status. */
     static NameServerStatus unknown(String address) {
         return new NameServerStatus(address, 0, 0, 0, null, 0, 0);
     }
@@ -31,14 +32,14 @@ public record NameServerStatus(
         return registeredSince != 0;
     }
 
-    NameServerStatus took(long now, long wholeBytes) {
+    NameServerStatus accepted(long now, long fullBytes) {
         return new NameServerStatus(
                 address,
                 registered() ? registeredSince : now,
                 now,
                 lastFailure,
                 failure,
-                wholeBytes >= 0 ? wholeBytes : lastBytes,
+                fullBytes >= 0 ? fullBytes : lastBytes,
                 registrations + 1);
     }
 

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the broker registered with every name server: at once when it starts and on any change, and again every period.
- * Each name server is a matter of its own: one that is dead, hangs or refuses delays no other. The loss of a connection
- * is heard of, and is followed by a new one and a whole registration.
+ * Keeps the broker registered with every name server: at startup, on any change, and periodically. Name servers are
+ * independent, so one that is down, hangs or rejects requests delays no other. A lost connection is reopened and
+ * followed by a full registration.
  *
  * <pre>{@code
  * NameServerCalls calls = new NameServerCalls();
@@ -38,46 +38,46 @@ import org.slf4j.LoggerFactory;
  * registrar.start(nameServers);
  * }</pre>
  *
- * <p>Thread-safe; nothing blocks. All work is done on the scheduler's thread, large registrations are encoded there: it
- * should be a loop of the registrar's own, which outlives it. Changes are collected for a moment, so a burst of them is
- * announced once; a change during a registration is announced after it, so a name server never has two under way.
+ * <p>Thread-safe; nothing blocks. All work, including the encoding of large registrations, runs on the scheduler's
+ * thread, which should be a dedicated loop that outlives the registrar. Changes are collected briefly, so that a burst
+ * causes one registration. A change during a registration is sent after it, so a name server never has two in flight.
  */
 public final class Registrar {
     private static final Logger LOG = LoggerFactory.getLogger(Registrar.class);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
     private static final int LOG_LINES = 20;
 
-    /** For a name server that was taken from the list. */
-    private static final Duration REMOVAL_BOUND = Duration.ofSeconds(3);
+    /** The timeout for unregistering from a name server that was removed from the list. */
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(3);
 
     private final RegistrarSettings settings;
-    private final Announcer announcer;
+    private final RegistrationEncoder encoder;
     private final Scheduler scheduler;
-    private final LinkSurroundings around;
+    private final LinkContext context;
     private final Object lock = new Object();
 
     /** Changed on the scheduler's thread; read on any. */
     private volatile Map<String, NameServerLink> links = Map.of();
 
-    /** Names of name servers whose addresses are looked for. */
-    private volatile List<String> sought = List.of();
+    /** The DNS names of the name servers to discover. */
+    private volatile List<String> dnsNames = List.of();
 
-    /** What has changed and is not announced yet. */
-    private Due due = Due.NOTHING;
+    /** The changes that have not been passed to the links yet. */
+    private PendingTopics pending = PendingTopics.NOTHING;
 
     private volatile RegistrationProfile profile;
     private Scheduler.@Nullable Cancellation discovering;
-    private boolean flushComes;
-    private boolean leaving;
+    private boolean flushScheduled;
+    private boolean unregistering;
 
     /**
      * Creates a registrar that does nothing yet.
      *
-     * @param self who registers
-     * @param state what is registered; asked on the scheduler's thread, must not block
-     * @param orderTopics is given, on the scheduler's thread, the table of ordered topics that comes with the answer to a
-     *     registration: {@code broker:queues;broker:queues} by topic; must not block
-     * @param calls what has been entered into the client that makes the connections
+     * @param self the broker to register
+     * @param state supplies the state to register; called on the scheduler's thread, must not block
+     * @param orderTopics receives the table of ordered topics from a registration response, as {@code
+     *     broker:queues;broker:queues} by topic; called on the scheduler's thread, must not block
+     * @param calls the handlers of the client that opens the connections
      */
     public Registrar(
             BrokerIdentity self,
@@ -88,11 +88,11 @@ public final class Registrar {
             Tools tools) {
         this.settings = settings;
         this.scheduler = tools.scheduler;
-        this.announcer = new Announcer(state, tools.clock, settings.size());
+        this.encoder = new RegistrationEncoder(state, tools.clock, settings.size());
         this.profile = new RegistrationProfile(self, null, settings, 0, null, response -> {});
-        this.around = new LinkSurroundings(
+        this.context = new LinkContext(
                 () -> profile,
-                announcer,
+                encoder,
                 orderTopics,
                 tools.connector,
                 tools.lookup,
@@ -104,10 +104,10 @@ public final class Registrar {
     }
 
     /**
-     * What a registrar works with.
+     * The dependencies of a registrar.
      *
-     * @param scheduler a loop of its own
-     * @param random spreads attempts
+     * @param scheduler a dedicated event loop
+     * @param random adds jitter to retries
      */
     public record Tools(
             NameServerConnector connector,
@@ -117,7 +117,7 @@ public final class Registrar {
             RandomGenerator random) {}
 
     /**
-     * Begins to register.
+     * Starts to register.
      *
      * @param nameServers {@code host:port} of each; may be empty
      */
@@ -127,28 +127,28 @@ public final class Registrar {
     }
 
     /**
-     * Begins to register as {@link #start} does, but with a name server at each address that a name has, such as the pods
-     * behind a service. A later call replaces the names.
+     * Starts to register as {@link #start} does, but with a name server at each address that a name has, such as the
+     * pods behind a service. A later call replaces the names.
      *
      * @param names {@code host:port} of each; looked up again every {@link RegistrarSettings#lookup}
      */
     public void startBehind(Collection<String> names) {
         List<String> wanted = List.copyOf(names);
-        sought = wanted;
-        NameServerDiscovery discovery = new NameServerDiscovery(wanted, around.lookup(), scheduler, found -> {
-            if (wanted.equals(sought)) {
+        dnsNames = wanted;
+        NameServerDiscovery discovery = new NameServerDiscovery(wanted, context.lookup(), scheduler, found -> {
+            if (wanted.equals(dnsNames)) {
                 nameServers(found);
             }
         });
         if (wanted.isEmpty()) {
             nameServers(wanted);
         }
-        discovery.look();
+        discovery.refresh();
         synchronized (lock) {
             if (discovering != null) {
                 discovering.cancel();
             }
-            discovering = scheduler.every(settings.lookup(), discovery::look);
+            discovering = scheduler.every(settings.lookup(), discovery::refresh);
         }
     }
 
@@ -187,11 +187,11 @@ public final class Registrar {
         changed();
     }
 
-    /** Goes over to other name servers: takes leave of those that are not among them, registers with those that are new. */
+    /** Replaces the list of name servers: unregisters from the removed ones and registers with the new ones. */
     public void nameServers(Collection<String> addresses) {
         Set<String> wanted = new LinkedHashSet<>(addresses);
         later(() -> {
-            if (isLeaving()) {
+            if (isUnregistering()) {
                 return;
             }
             Map<String, NameServerLink> next = new LinkedHashMap<>();
@@ -199,7 +199,7 @@ public final class Registrar {
             for (String address : wanted) {
                 NameServerLink link = links.get(address);
                 if (link == null) {
-                    link = new NameServerLink(address, around);
+                    link = new NameServerLink(address, context);
                     fresh.add(link);
                 }
                 next.put(address, link);
@@ -214,73 +214,74 @@ public final class Registrar {
         });
     }
 
-    /** Something changed that concerns all topics: the permission of the broker. */
+    /** Reports a change that affects all topics, such as the broker's permission. */
     public void changed() {
-        changed(Due.ALL);
+        changed(PendingTopics.ALL);
     }
 
-    /** A topic was created, changed or deleted. */
+    /** Reports that a topic was created, changed or deleted. */
     public void changed(String topic) {
-        changed(Due.topic(topic));
+        changed(PendingTopics.topic(topic));
     }
 
-    private void changed(Due what) {
+    private void changed(PendingTopics topics) {
         synchronized (lock) {
-            due = due.and(what);
-            if (!flushComes && !leaving) {
-                flushComes = true;
+            pending = pending.and(topics);
+            if (!flushScheduled && !unregistering) {
+                flushScheduled = true;
                 scheduler.schedule(settings.coalesce(), this::flush);
             }
         }
     }
 
     /**
-     * Announces what has changed up to now without collecting more.
+     * Registers the changes so far without waiting for more.
      *
-     * @param bound after which name servers are not waited for
-     * @return completes, never exceptionally, when each name server that can be told has been told
+     * @param timeout how long to wait for the name servers
+     * @return completes, never exceptionally, when every reachable name server has the changes
      */
-    public CompletableFuture<@Nullable Void> announced(Duration bound) {
+    public CompletableFuture<@Nullable Void> announced(Duration timeout) {
         CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
         later(() -> {
             flush();
-            Scheduler.Cancellation patience = scheduler.schedule(bound, () -> result.complete(null));
-            CompletableFuture<Void> unused = CompletableFuture.allOf(
-                            links.values().stream().map(NameServerLink::told).toArray(CompletableFuture[]::new))
+            Scheduler.Cancellation deadline = scheduler.schedule(timeout, () -> result.complete(null));
+            CompletableFuture<Void> unused = CompletableFuture.allOf(links.values().stream()
+                            .map(NameServerLink::whenUpToDate)
+                            .toArray(CompletableFuture[]::new))
                     .thenRun(() -> {
-                        patience.cancel();
+                        deadline.cancel();
                         result.complete(null);
                     });
         });
         return result;
     }
 
-    /** How the broker stands with each name server, in the order of the list. */
+    /** The registration status of each name server, in the order of the list. */
     public List<NameServerStatus> status() {
         Map<String, NameServerLink> now = links;
         return now.isEmpty()
-                ? sought.stream().map(NameServerStatus::unknown).toList()
+                ? dnsNames.stream().map(NameServerStatus::unknown).toList()
                 : now.values().stream().map(NameServerLink::status).toList();
     }
 
     /**
-     * Takes leave of all name servers at once and registers with none any more. Changes from then on do nothing.
+     * Unregisters from all name servers in parallel and stops registering. Later changes are ignored.
      *
-     * @param bound after which a name server counts as not told
-     * @return who was told; completes within the bound, never exceptionally
+     * @param timeout how long to wait for a name server's confirmation
+     * @return which name servers confirmed; completes within the timeout, never exceptionally
      */
-    public CompletableFuture<Farewell> unregister(Duration bound) {
+    public CompletableFuture<Farewell> unregister(Duration timeout) {
         CompletableFuture<Farewell> result = new CompletableFuture<>();
         synchronized (lock) {
-            leaving = true;
+            unregistering = true;
         }
         later(() -> {
-            Map<String, CompletableFuture<Optional<String>>> leaves = new LinkedHashMap<>();
-            links.forEach(
-                    (address, link) -> leaves.put(address, link.leave(bound).handle(Registrar::reasonOf)));
+            Map<String, CompletableFuture<Optional<String>>> outcomes = new LinkedHashMap<>();
+            links.forEach((address, link) ->
+                    outcomes.put(address, link.unregister(timeout).handle(Registrar::reasonOf)));
             CompletableFuture<Void> unused = CompletableFuture.allOf(
-                            leaves.values().toArray(CompletableFuture[]::new))
-                    .thenRun(() -> result.complete(farewell(leaves)));
+                            outcomes.values().toArray(CompletableFuture[]::new))
+                    .thenRun(() -> result.complete(summarize(outcomes)));
         });
         return result;
     }
@@ -289,16 +290,16 @@ public final class Registrar {
         return failure == null ? Optional.empty() : Optional.of(String.valueOf(failure.getMessage()));
     }
 
-    private static Farewell farewell(Map<String, CompletableFuture<Optional<String>>> leaves) {
-        List<String> told = new ArrayList<>();
-        Map<String, String> untold = new TreeMap<>();
-        leaves.forEach((address, leave) ->
-                leave.join().ifPresentOrElse(reason -> untold.put(address, reason), () -> told.add(address)));
-        return new Farewell(told, untold);
+    private static Farewell summarize(Map<String, CompletableFuture<Optional<String>>> outcomes) {
+        List<String> confirmed = new ArrayList<>();
+        Map<String, String> failed = new TreeMap<>();
+        outcomes.forEach((address, outcome) ->
+                outcome.join().ifPresentOrElse(reason -> failed.put(address, reason), () -> confirmed.add(address)));
+        return new Farewell(confirmed, failed);
     }
 
     private static void remove(NameServerLink link) {
-        CompletableFuture<Void> unused = link.leave(REMOVAL_BOUND).whenComplete((done, failure) -> {
+        CompletableFuture<Void> unused = link.unregister(REMOVAL_TIMEOUT).whenComplete((done, failure) -> {
             if (failure == null) {
                 LOG.info("unregistered from name server address=[{}]", link.address());
             } else {
@@ -312,22 +313,22 @@ public final class Registrar {
     }
 
     private void flush() {
-        Due now;
+        PendingTopics now;
         synchronized (lock) {
-            now = due;
-            due = Due.NOTHING;
-            flushComes = false;
-            if (leaving || now.isNothing()) {
+            now = pending;
+            pending = PendingTopics.NOTHING;
+            flushScheduled = false;
+            if (unregistering || now.isNothing()) {
                 return;
             }
         }
-        announcer.changed();
+        encoder.changed();
         links.values().forEach(link -> link.changed(now));
     }
 
-    private boolean isLeaving() {
+    private boolean isUnregistering() {
         synchronized (lock) {
-            return leaving;
+            return unregistering;
         }
     }
 

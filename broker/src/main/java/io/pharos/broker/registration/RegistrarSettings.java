@@ -9,19 +9,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the broker keeps in touch with its name servers. Immutable.
+ * The settings of the broker's registration with name servers. Immutable.
  *
- * @param period between two whole registrations; the original allows 10 to 60 s
- * @param heartbeat between two signs of life where no registration is due
- * @param coalesce how long changes are collected before they are announced
- * @param registrationTimeout for the answer to one registration
- * @param heartbeatTimeout for the answer to one heartbeat; after it the connection is given up
- * @param lossWithin in which the operating system shall notice that a name server's host is gone; at least 2 s
- * @param lookup between two looks at whether names of name servers still mean the same hosts
- * @param reconnect pauses between attempts to connect
- * @param refused pauses after a registration that was refused
- * @param size of registrations
- * @param credential that requests are signed with at present; null for none
+ * @param period the interval between full registrations; Apache RocketMQ allows 10 to 60 s
+ * @param heartbeat the interval between heartbeats when no registration is due
+ * @param coalesce how long changes are collected before they are registered
+ * @param registrationTimeout the timeout of one registration
+ * @param heartbeatTimeout the timeout of one heartbeat, after which the connection is dropped
+ * @param lossWithin the time in which the operating system should detect the loss of a name server's host; at least 2 s
+ * @param lookup the interval between checks that the name servers' DNS names still resolve to the same hosts
+ * @param reconnect the backoff between connection attempts
+ * @param refused the backoff after a rejected registration
+ * @param size the size limits of registrations
+ * @param credential supplies the current credential for signing requests; null for none
  */
 public record RegistrarSettings(
         Duration period,
@@ -35,15 +35,15 @@ public record RegistrarSettings(
         Pauses refused,
         Size size,
         @Nullable Supplier<Credential> credential) {
-    /** Bytes of a frame that are left to header and signature. */
-    private static final int HEADER_ROOM = 64 * 1024;
+    /** The bytes of a frame that are reserved for the header and the signature. */
+    private static final int HEADER_RESERVE = 64 * 1024;
 
-    private static final int ORIGINAL_SPLIT = 800;
+    private static final int APACHE_SPLIT_TOPICS = 800;
 
-    /** Below it all topics are about 200 KB, and a whole registration leaves no doubt. */
+    /** Below this number, all topics take about 200 KB at most, and a full registration is unambiguous. */
     private static final int PARTS_FROM = 1_000;
 
-    /** The defaults; period, timeout and pieces are the original's. */
+    /** The defaults. Period, timeout and piece size are Apache RocketMQ's. */
     public static final RegistrarSettings DEFAULT = new RegistrarSettings(
             Duration.ofSeconds(30),
             Duration.ofSeconds(5),
@@ -54,10 +54,10 @@ public record RegistrarSettings(
             Duration.ofSeconds(30),
             new Pauses(Duration.ofMillis(50), Duration.ofSeconds(1)),
             new Pauses(Duration.ofMillis(500), Duration.ofSeconds(30)),
-            new Size(FrameCodec.DEFAULT_FRAME_LIMIT - HEADER_ROOM, ORIGINAL_SPLIT, PARTS_FROM),
+            new Size(FrameCodec.DEFAULT_FRAME_LIMIT - HEADER_RESERVE, APACHE_SPLIT_TOPICS, PARTS_FROM),
             null);
 
-    /** Refuses durations that are not positive. */
+    /** Rejects durations that are not positive. */
     public RegistrarSettings {
         for (Duration each :
                 new Duration[] {period, heartbeat, coalesce, registrationTimeout, heartbeatTimeout, lossWithin, lookup
@@ -69,13 +69,13 @@ public record RegistrarSettings(
     }
 
     /**
-     * Growing pauses.
+     * The range of an exponential backoff.
      *
-     * @param first the shortest; positive
-     * @param longest at least the first
+     * @param first the shortest pause; positive
+     * @param longest the longest pause; at least the first
      */
     public record Pauses(Duration first, Duration longest) {
-        /** Refuses what cannot grow. */
+        /** Rejects an invalid range. */
         public Pauses {
             if (first.isNegative() || first.isZero() || longest.compareTo(first) < 0) {
                 throw new IllegalArgumentException("pauses must grow from above zero: " + first + " to " + longest);
@@ -84,28 +84,28 @@ public record RegistrarSettings(
     }
 
     /**
-     * Bounds of one registration request.
+     * The size limits of one registration request.
      *
-     * @param bodyBytes at most in one body
-     * @param splitTopics topics at most in a piece, where a registration has to be split; 2 or more, because the original
-     *     refuses a first registration of one topic
-     * @param partsFrom topics below which a change of one sends all of them
+     * @param bodyBytes the maximum size of one body
+     * @param splitTopics the maximum number of topics in a piece of a split registration; at least 2, because Apache
+     *     RocketMQ rejects a first registration with one topic
+     * @param partsFrom with fewer topics than this, a change to one topic registers all
      */
     public record Size(int bodyBytes, int splitTopics, int partsFrom) {
-        /** Refuses pieces of one topic. */
+        /** Rejects pieces of one topic. */
         public Size {
             if (splitTopics < 2) {
                 throw new IllegalArgumentException("splitTopics must be 2 or more, not " + splitTopics);
             }
         }
 
-        /** The same, sending all topics whatever has changed. */
+        /** Returns a copy that registers all topics on every change. */
         public Size withoutParts() {
             return new Size(bodyBytes, splitTopics, Integer.MAX_VALUE);
         }
     }
 
-    /** The same, signing what is asked; null to sign nothing. */
+    /** Returns a copy that signs requests; null signs nothing. */
     public RegistrarSettings signedWith(@Nullable Supplier<Credential> signer) {
         return new RegistrarSettings(
                 period,
@@ -121,7 +121,7 @@ public record RegistrarSettings(
                 signer);
     }
 
-    /** The same, waiting otherwise for the answer to a registration. */
+    /** Returns a copy with another registration timeout. */
     public RegistrarSettings withTimeout(Duration value) {
         return new RegistrarSettings(
                 period,
@@ -137,7 +137,7 @@ public record RegistrarSettings(
                 credential);
     }
 
-    /** The same with other bounds of a request. */
+    /** Returns a copy with other size limits. */
     public RegistrarSettings withSize(Size value) {
         return new RegistrarSettings(
                 period,
@@ -153,10 +153,10 @@ public record RegistrarSettings(
                 credential);
     }
 
-    /** The same with another rhythm. */
-    public RegistrarSettings withRhythm(Duration wholeEvery, Duration heartbeatEvery) {
+    /** Returns a copy with other intervals. */
+    public RegistrarSettings withRhythm(Duration fullEvery, Duration heartbeatEvery) {
         return new RegistrarSettings(
-                wholeEvery,
+                fullEvery,
                 heartbeatEvery,
                 coalesce,
                 registrationTimeout,
@@ -169,7 +169,7 @@ public record RegistrarSettings(
                 credential);
     }
 
-    /** A request as it goes out. */
+    /** Returns the request to send, signed if there is a credential. */
     Request outgoing(Request request) {
         return credential == null ? request : new SignedRequest(request, credential.get());
     }

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Puts registrations into bodies that fit into a frame: plain; deflated when that is too large and nothing is lost by it
- * (the deflated form has no room for {@code topicSysFlag}); else in pieces. Stateless.
+ * Encodes registrations as bodies that fit into a frame. A body is plain if it fits. Otherwise it is deflated if that
+ * loses nothing (the deflated form lacks {@code topicSysFlag}), or else split into pieces. Stateless.
  *
- * <p>Deflating tens of MiB takes seconds of the calling thread.
+ * <p>Deflating tens of MiB blocks the calling thread for seconds.
  */
 final class RegistrationBodies {
-    /** What Pharos name servers inflate at most; the lines of the deflated form are shorter than the JSON. */
+    /** The maximum size that Pharos name servers inflate. The lines of the deflated form are shorter than the JSON. */
     private static final int MAX_INFLATED = 64 * 1024 * 1024;
 
-    /** Above any number of changes, so that a piece never has the version of a whole registration. */
+    /** Exceeds any number of changes, so that a piece never has the version of a full registration. */
     private static final int PIECE_SHIFT = 40;
 
     private final RegistrarSettings.Size size;
@@ -36,7 +36,7 @@ final class RegistrationBodies {
      *
      * @throws IllegalStateException when one topic alone is too large; the message names it
      */
-    List<Announcement.Body> of(Registration registration) {
+    List<EncodedRegistration.Body> of(Registration registration) {
         byte[] plain = plain(registration);
         if (fits(plain)) {
             return List.of(body(plain, false));
@@ -50,10 +50,10 @@ final class RegistrationBodies {
         return pieces(registration);
     }
 
-    /** The original cuts after a number of topics. */
-    private List<Announcement.Body> pieces(Registration registration) {
+    /** Splits by the number of topics, as Apache RocketMQ does. */
+    private List<EncodedRegistration.Body> pieces(Registration registration) {
         List<TopicConfig> topics = List.copyOf(registration.topics().values());
-        List<Announcement.Body> pieces = new ArrayList<>();
+        List<EncodedRegistration.Body> pieces = new ArrayList<>();
         for (int from = 0; from < topics.size(); from += size.splitTopics()) {
             addPieces(registration, topics, from, Math.min(topics.size(), from + size.splitTopics()), pieces);
         }
@@ -61,12 +61,12 @@ final class RegistrationBodies {
     }
 
     /**
-     * Adds some of the topics, in halves where they do not fit. All pieces but the last have versions of their own: a name
-     * server that takes over changes only with a new version would otherwise take them from the first piece alone.
+     * Adds a range of topics, halving it until it fits. All pieces but the last have their own versions. Otherwise a
+     * name server that applies changes only with a new version would apply only the first piece.
      */
     private void addPieces(
-            Registration whole, List<TopicConfig> topics, int from, int to, List<Announcement.Body> pieces) {
-        DataVersion version = to == topics.size() ? whole.dataVersion() : ofPiece(whole.dataVersion(), pieces.size());
+            Registration full, List<TopicConfig> topics, int from, int to, List<EncodedRegistration.Body> pieces) {
+        DataVersion version = to == topics.size() ? full.dataVersion() : ofPiece(full.dataVersion(), pieces.size());
         byte[] plain = plain(piece(version, topics.subList(from, to)));
         if (fits(plain)) {
             pieces.add(body(plain, false));
@@ -77,8 +77,8 @@ final class RegistrationBodies {
                             + " bytes; give it fewer or shorter attributes");
         } else {
             int middle = from + (to - from) / 2;
-            addPieces(whole, topics, from, middle, pieces);
-            addPieces(whole, topics, middle, to, pieces);
+            addPieces(full, topics, from, middle, pieces);
+            addPieces(full, topics, middle, to, pieces);
         }
     }
 
@@ -88,9 +88,8 @@ final class RegistrationBodies {
         return new Registration(version, table, Map.of(), List.of());
     }
 
-    private static DataVersion ofPiece(DataVersion whole, int index) {
-        return new DataVersion(
-                whole.stateVersion(), whole.timestamp(), whole.counter() + ((index + 1L) << PIECE_SHIFT));
+    private static DataVersion ofPiece(DataVersion full, int index) {
+        return new DataVersion(full.stateVersion(), full.timestamp(), full.counter() + ((index + 1L) << PIECE_SHIFT));
     }
 
     private boolean fits(byte[] body) {
@@ -101,14 +100,14 @@ final class RegistrationBodies {
         return registration.topics().values().stream().allMatch(topic -> topic.sysFlag() == 0);
     }
 
-    /** Equal registrations have equal bytes, which name servers recognise: so no clock goes into them. */
+    /** Contains no current time, so that equal registrations have equal bytes, which name servers recognize. */
     private static byte[] plain(Registration registration) {
         return RegistrationCodec.encodePlain(
                 registration, registration.dataVersion().timestamp());
     }
 
-    private static Announcement.Body body(byte[] bytes, boolean compressed) {
+    private static EncodedRegistration.Body body(byte[] bytes, boolean compressed) {
         ByteBuffer body = ByteBuffer.wrap(bytes);
-        return new Announcement.Body(body, compressed, BodyCrc.of(body));
+        return new EncodedRegistration.Body(body, compressed, BodyCrc.of(body));
     }
 }

@@ -1,4 +1,4 @@
-/** The broker towards the name servers: what it announces, to whom, and how it went. */
+/** The broker's registration with name servers, and its status. */
 @NullMarked
 package io.pharos.broker.registration;
 

@@ -4,8 +4,9 @@ import io.pharos.protocol.message.SysFlag;
 import java.nio.ByteBuffer;
 
 /**
- * Refuses messages that consumers of the original cannot decode: they give up all that follows in the same answer, of whatever
- * producer, and go on behind it. Source: the original's {@code MessageDecoder}, {@code CompressionType}.
+ * Rejects messages that Apache RocketMQ's consumers cannot decode. Those consumers drop all later messages of the same
+ * response, from any producer, and resume after them. Source: Apache RocketMQ's {@code MessageDecoder} and {@code
+ * CompressionType}.
  */
 final class Decodable {
     private static final int LZ4_FRAME = 0x04224D18;
@@ -17,11 +18,11 @@ final class Decodable {
 
     static void check(int sysFlag, ByteBuffer body) {
         if ((sysFlag & SysFlag.INNER_BATCH) != 0) {
-            throw Sending.illegal("its flag 0x80 says that it holds others, which no topic of this broker takes");
+            throw Sending.illegal("its flag 0x80 marks an inner batch, which no topic of this broker accepts");
         }
         if ((sysFlag & SysFlag.COMPRESSED) != 0 && !isCompressed((sysFlag & SysFlag.COMPRESSION) >> 8, body)) {
             throw Sending.illegal("its flags 0x" + Integer.toHexString(sysFlag)
-                    + " say that the body is compressed, and it does not begin so");
+                    + " mark the body as compressed, but it has no matching header");
         }
     }
 

@@ -2,7 +2,7 @@ package io.pharos.broker.send;
 
 import io.pharos.broker.dedup.internal.Original;
 import io.pharos.broker.dedup.internal.Verdict;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Command;
@@ -31,7 +31,7 @@ record DedupReplies(SendSettings settings, long windowMillis) {
     /** The first receipt again. */
     Reply repeated(Original first, @Nullable String recallHandle) {
         Appended appended = first.appended();
-        SendMessage.Answer answer = new SendMessage.Answer(
+        SendMessage.Answer header = new SendMessage.Answer(
                 MessageId.text(settings.host(), appended.physicalOffset(0)),
                 first.queueId(),
                 appended.queueOffset(),
@@ -39,7 +39,7 @@ record DedupReplies(SendSettings settings, long windowMillis) {
                 settings.region(),
                 settings.traceOn(),
                 recallHandle);
-        return reply(StoreAnswers.codeOf(appended), answer, List.of(receipt(first)));
+        return reply(StoreResponses.codeOf(appended), header, List.of(receipt(first)));
     }
 
     /**
@@ -50,13 +50,13 @@ record DedupReplies(SendSettings settings, long windowMillis) {
     Reply mixed(Verdict verdict, @Nullable Appended appended) {
         StringJoiner ids = new StringJoiner(",");
         List<Deduplication.Receipt> receipts = new ArrayList<>(verdict.size());
-        int code = appended == null ? ResponseCode.SUCCESS : StoreAnswers.codeOf(appended);
+        int code = appended == null ? ResponseCode.SUCCESS : StoreResponses.codeOf(appended);
         for (int i = 0; i < verdict.size(); i++) {
             Original first = verdict.original(i);
             if (first != null) {
                 ids.add(MessageId.text(settings.host(), first.appended().physicalOffset(0)));
                 receipts.add(receipt(first));
-                code = code == ResponseCode.SUCCESS ? StoreAnswers.codeOf(first.appended()) : code;
+                code = code == ResponseCode.SUCCESS ? StoreResponses.codeOf(first.appended()) : code;
             } else {
                 int position = verdict.position(i);
                 Message message = verdict.fresh().get(position);
@@ -68,9 +68,9 @@ record DedupReplies(SendSettings settings, long windowMillis) {
             }
         }
         Deduplication.Receipt head = receipts.get(0);
-        SendMessage.Answer answer = new SendMessage.Answer(
+        SendMessage.Answer header = new SendMessage.Answer(
                 ids.toString(), head.queueId(), head.queueOffset(), null, settings.region(), settings.traceOn());
-        return reply(code, answer, receipts);
+        return reply(code, header, receipts);
     }
 
     private static Deduplication.Receipt receipt(Original first) {
@@ -80,11 +80,11 @@ record DedupReplies(SendSettings settings, long windowMillis) {
                 Objects.requireNonNullElse(first.uniqueKey(), ""));
     }
 
-    private Reply reply(int code, SendMessage.Answer answer, List<Deduplication.Receipt> receipts) {
-        ExtFields fields = withWindow(answer.toExt())
+    private Reply reply(int code, SendMessage.Answer header, List<Deduplication.Receipt> receipts) {
+        ExtFields fields = withWindow(header.toExt())
                 .put(Deduplication.RECEIPTS_FIELD, Deduplication.encodeReceipts(receipts))
                 .build();
-        return new Reply(code, StoreAnswers.remarkOf(code), fields, Command.NO_BODY);
+        return new Reply(code, StoreResponses.remarkOf(code), fields, Command.NO_BODY);
     }
 
     private ExtFields.Builder withWindow(ExtFields fields) {

@@ -17,27 +17,27 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Has messages wait for their topic to be created, and those to the same topic that come meanwhile wait behind them: each
- * producer's are stored in their order. All others are stored where they come in, for the price of a look at a number.
+ * Queues the sends that wait for their topic to be created. Later sends to the same topic queue after them, so each
+ * producer's order is kept. All other sends are stored on the calling thread, at the cost of one counter read.
  * Thread-safe.
  */
 final class FirstMessages implements Handler<SendMessage> {
-    private static final int MOST_WAITING = 10_000;
+    private static final int MAX_WAITING = 10_000;
 
     private final Executor creating;
     private final Predicate<SendMessage> waits;
     private final Handler<SendMessage> sending;
 
-    /** The last message that waits, by topic; complete when it is stored. */
+    /** The last queued send, by topic. It completes when the message is stored. */
     private final Map<String, CompletableFuture<CompletionStage<Reply>>> last = new ConcurrentHashMap<>();
 
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
-     * Nothing waits yet.
+     * Creates the handler.
      *
-     * @param creating runs what has to wait
-     * @param waits whether a message needs a topic that is not there
+     * @param creating runs the sends that have to wait
+     * @param waits whether a send needs a topic that does not exist
      * @param sending stores a message before it returns
      */
     FirstMessages(Executor creating, Predicate<SendMessage> waits, Handler<SendMessage> sending) {
@@ -48,12 +48,12 @@ final class FirstMessages implements Handler<SendMessage> {
 
     @Override
     public CompletionStage<Reply> handle(SendMessage request, Exchange exchange) {
-        boolean isBehind = waiting.get() > 0 && last.containsKey(request.topic());
-        return isBehind || waits.test(request) ? inTurn(request, exchange) : sending.handle(request, exchange);
+        boolean hasPredecessor = waiting.get() > 0 && last.containsKey(request.topic());
+        return hasPredecessor || waits.test(request) ? enqueue(request, exchange) : sending.handle(request, exchange);
     }
 
-    private CompletionStage<Reply> inTurn(SendMessage request, Exchange exchange) {
-        if (waiting.incrementAndGet() > MOST_WAITING) {
+    private CompletionStage<Reply> enqueue(SendMessage request, Exchange exchange) {
+        if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
             throw full();
         }
@@ -62,10 +62,10 @@ final class FirstMessages implements Handler<SendMessage> {
                 topic,
                 (name, before) -> (before == null ? CompletableFuture.completedFuture(null) : before)
                         .handleAsync((ended, failure) -> sending.handle(request, exchange), creating));
-        return stored.handle((answer, failure) -> {
+        return stored.handle((response, failure) -> {
                     last.remove(topic, stored);
                     waiting.decrementAndGet();
-                    return failure == null ? answer : CompletableFuture.<Reply>failedFuture(refusal(failure));
+                    return failure == null ? response : CompletableFuture.<Reply>failedFuture(refusal(failure));
                 })
                 .thenCompose(Function.identity());
     }
@@ -75,7 +75,10 @@ final class FirstMessages implements Handler<SendMessage> {
         return cause instanceof RejectedExecutionException ? full() : cause == null ? failure : cause;
     }
 
-    /** Producers of 4.9 take SYSTEM_BUSY, which is the answer of a full pool, as final: on this one all try another broker. */
+    /**
+     * A full pool would respond with SYSTEM_BUSY, which 4.9 producers treat as final. On this code, all producers try
+     * another broker.
+     */
     private static RequestFailed full() {
         return new RequestFailed(
                 ResponseCode.SERVICE_NOT_AVAILABLE,

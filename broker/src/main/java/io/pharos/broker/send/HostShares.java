@@ -8,47 +8,47 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * What was created because clients of a host used it, since the start: one host cannot use up what there may be for all.
- * Thread-safe.
+ * A per-host quota on the resources created automatically since startup, so that the clients of one host cannot use up
+ * the broker's limit. Thread-safe.
  */
 public final class HostShares {
-    private final String things;
-    private final int most;
+    private final String resource;
+    private final int maxPerHost;
     private final String remedy;
-    private final Map<String, Integer> taken = new ConcurrentHashMap<>();
+    private final Map<String, Integer> used = new ConcurrentHashMap<>();
 
     /**
-     * Nothing is taken yet.
+     * Creates the quota.
      *
-     * @param things what is created, in the plural
-     * @param most of them for each host
-     * @param remedy how an operator creates one, which no share bounds
+     * @param resource the name of the resource, in the plural
+     * @param maxPerHost the limit for each host
+     * @param remedy how an operator creates the resource, which this quota does not limit
      */
-    public HostShares(String things, int most, String remedy) {
-        this.things = things;
-        this.most = most;
+    public HostShares(String resource, int maxPerHost, String remedy) {
+        this.resource = resource;
+        this.maxPerHost = maxPerHost;
         this.remedy = remedy;
     }
 
     /**
-     * Counts what is about to be created.
+     * Charges a host for resources that are about to be created.
      *
-     * @param host of the client
-     * @throws RequestFailed when the host has had its share; nothing is counted then
+     * @param host the client's host
+     * @throws RequestFailed if that exceeds the host's quota; nothing is charged then
      */
     public void take(String host, int count) {
-        int now = taken.merge(host, count, Integer::sum);
-        if (now > most) {
+        int now = used.merge(host, count, Integer::sum);
+        if (now > maxPerHost) {
             giveBack(host, count);
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    count + " " + things + " not created: clients on " + Quoted.bounded(host) + " have had "
-                            + (now - count) + " created since this broker's start, and may have " + most
+                    count + " " + resource + " not created: clients on " + Quoted.bounded(host) + " have had "
+                            + (now - count) + " created since this broker's start, and may have " + maxPerHost
                             + "; create further ones with " + remedy);
         }
     }
 
-    /** Creates one for a client, as {@link #take} allows; one that fails is not counted. */
+    /** Creates one resource for a client if {@link #take} allows it. A failed creation is not charged. */
     <T> T create(String host, Supplier<T> creation) {
         take(host, 1);
         try {
@@ -59,8 +59,8 @@ public final class HostShares {
         }
     }
 
-    /** It was not created after all. */
+    /** Refunds resources that were not created after all. */
     public void giveBack(String host, int count) {
-        taken.computeIfPresent(host, (same, before) -> before == count ? null : (Integer) (before - count));
+        used.computeIfPresent(host, (same, before) -> before == count ? null : (Integer) (before - count));
     }
 }

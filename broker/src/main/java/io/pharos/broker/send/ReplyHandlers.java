@@ -21,21 +21,22 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes what consumers answer on to the clients that wait for it, over their own connections. Each reply is stored too, as any
- * message to its topic, also when the client is gone; one that the store refuses is passed on all the same. Source: the original's {@code ReplyMessageProcessor}.
+ * Forwards consumers' replies to the waiting clients over those clients' connections. Each reply is also stored like
+ * any message to its topic, even if the client is gone. A reply that the store rejects is still forwarded. Source:
+ * Apache RocketMQ's {@code ReplyMessageProcessor}.
  */
 public final class ReplyHandlers {
     private static final String REQUESTER = "REPLY_TO_CLIENT";
     private static final String PUSHED = "PUSH_REPLY_TIME";
 
-    /** Source: the original's {@code Broker2Client}. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** Source: Apache RocketMQ's {@code Broker2Client}. */
+    private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(10);
 
     private final Sending sending;
     private final Requesters requesters;
     private final Clock clock;
 
-    /** Where clients are. */
+    /** Finds the connections of clients. */
     @FunctionalInterface
     public interface Requesters {
         /** The newest connection of a client; null when it has none. */
@@ -43,7 +44,7 @@ public final class ReplyHandlers {
         Connection find(String clientId);
     }
 
-    /** Stores like any message. */
+    /** Creates the handlers, which store replies through {@code sending}. */
     public ReplyHandlers(Sending sending, Requesters requesters, Clock clock) {
         this.sending = sending;
         this.requesters = requesters;
@@ -51,9 +52,9 @@ public final class ReplyHandlers {
     }
 
     /**
-     * Enters the handlers.
+     * Registers the handlers.
      *
-     * @param creating waits for the disk before a first message
+     * @param creating runs the first message of a topic, which blocks on disk I/O
      */
     public void enter(RequestTable.Builder table, Executor creating) {
         Handler<SendMessage> reply = Handler.handingOver(creating, sending::mustWaitFor, this::reply);
@@ -61,7 +62,7 @@ public final class ReplyHandlers {
     }
 
     private CompletionStage<Reply> reply(SendMessage request, Exchange exchange) {
-        // First, because it throws when the message may not be sent, and nobody is to hear of it then.
+        // First, because it throws if the message is not allowed, and the reply must not be forwarded then.
         CompletionStage<Reply> stored =
                 sending.send(request, exchange).exceptionally(refused -> sending.unstored(request));
         return push(request, exchange).thenCompose(pushed -> stored);
@@ -85,22 +86,22 @@ public final class ReplyHandlers {
                 exchange.connection().peer(),
                 sending.host().toString(),
                 now);
-        return requester.call(push, PATIENCE).handle((answer, failure) -> {
-            if (answer == null || answer.code() != ResponseCode.SUCCESS) {
+        return requester.call(push, PUSH_TIMEOUT).handle((response, failure) -> {
+            if (response == null || response.code() != ResponseCode.SUCCESS) {
                 throw new RequestFailed(
                         ResponseCode.SYSTEM_ERROR,
                         "push reply message to " + Quoted.bounded(clientId) + " fail: "
-                                + (answer == null ? failure : Quoted.bounded(String.valueOf(answer.remark()))));
+                                + (response == null ? failure : Quoted.bounded(String.valueOf(response.remark()))));
             }
-            return answer;
+            return response;
         });
     }
 
-    private static CompletionStage<Command> failed(String why) {
-        return CompletableFuture.failedFuture(new RequestFailed(ResponseCode.SYSTEM_ERROR, why));
+    private static CompletionStage<Command> failed(String remark) {
+        return CompletableFuture.failedFuture(new RequestFailed(ResponseCode.SYSTEM_ERROR, remark));
     }
 
-    /** It may wait for the client's socket for longer than the request is there. */
+    /** The body may wait for the client's socket after the request's buffer has been released. */
     private static ByteBuffer copy(ByteBuffer body) {
         byte[] bytes = new byte[body.remaining()];
         body.get(body.position(), bytes);

@@ -1,10 +1,10 @@
 package io.pharos.broker.send;
 
-/** What is known of groups whose messages come back. Thread-safe. */
+/** Provides the retry settings of groups. Thread-safe. */
 public interface RetryGroups {
 
     /**
-     * How a group wants its failed messages.
+     * Returns the retry settings of a group.
      *
      * @throws io.pharos.protocol.frame.RequestFailed with code 26 when there is no such group and none may be created
      */
@@ -16,11 +16,12 @@ public interface RetryGroups {
     }
 
     /**
-     * How failed messages are treated.
+     * The retry settings of a group.
      *
-     * @param queues of the retry topic; 0 or less when the group wants no retries
-     * @param maxTimes tries before a message is a dead letter
-     * @param ordered whether a member of the group holds a queue for itself: what it gives up is a dead letter
+     * @param queues the number of queues of the retry topic; 0 or less if the group wants no retries
+     * @param maxTimes the number of retries before a message becomes a dead letter
+     * @param ordered whether a member of the group holds a queue lock; the messages that it gives up become dead
+     *     letters
      */
     record Retry(int queues, int maxTimes, boolean ordered) {}
 }

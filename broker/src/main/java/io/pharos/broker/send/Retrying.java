@@ -1,7 +1,7 @@
 package io.pharos.broker.send;
 
 import io.pharos.broker.send.internal.Parking;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.PopReceipt;
@@ -28,12 +28,15 @@ import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 
 /**
- * What becomes of messages that a consumer could do nothing with: another try, or a dead letter. One rule for both ways
- * that they come back: a message that was tried as often as allowed is dead. Thread-safe.
+ * Turns messages that a consumer failed to process into retries or dead letters. One rule applies both to send-backs
+ * and to sends to a retry topic: a message that has used up its retries becomes a dead letter. Thread-safe.
  */
 public final class Retrying {
 
-    /** Of the first retry; each further one waits a level longer. Source: the original's {@code SendMessageProcessor}. */
+    /**
+     * The delay level of the first retry; each further retry uses the next level. Source: Apache RocketMQ's {@code
+     * SendMessageProcessor}.
+     */
     private static final int FIRST_LEVEL = 3;
 
     private final MessageStore store;
@@ -46,9 +49,9 @@ public final class Retrying {
     private volatile ToIntBiFunction<String, MessageRecord> popRetries = (group, record) -> 0;
 
     /**
-     * Stores into a store.
+     * Creates the service.
      *
-     * @param newTopics that messages create
+     * @param newTopics the quota on topics that messages create
      */
     public Retrying(
             MessageStore store,
@@ -76,7 +79,7 @@ public final class Retrying {
         settings = next;
     }
 
-    /** Whether a message to a retry topic needs one that is not there: to create it waits for the disk. */
+    /** Whether a send to a retry topic needs a topic that does not exist. Creating it blocks on disk I/O. */
     boolean mustCreateFor(SendMessage request) {
         String group = groupOf(request);
         return topics.find(request.topic()) == null || topics.find(destination(request, group)) == null;
@@ -84,7 +87,7 @@ public final class Retrying {
 
     /** Where a message that was sent to a retry topic is stored. Pop consumers read another retry topic for each topic. */
     private String destination(SendMessage request, String group) {
-        if (!isWanted(request, groups.of(group))) {
+        if (!shouldRetry(request, groups.of(group))) {
             return Names.DEAD_LETTERS + group;
         }
         String origin = MessageProperties.get(request.properties(), MessageProperties.RETRY_TOPIC);
@@ -98,22 +101,22 @@ public final class Retrying {
     }
 
     /** Whether a consumer's message is to be tried again. */
-    private static boolean isWanted(SendMessage request, RetryGroups.Retry retry) {
-        Integer asked = request.maxReconsumeTimes();
-        int max = asked == null ? retry.maxTimes() : asked;
+    private static boolean shouldRetry(SendMessage request, RetryGroups.Retry retry) {
+        Integer requested = request.maxReconsumeTimes();
+        int max = requested == null ? retry.maxTimes() : requested;
         return request.reconsumeTimes() <= max && retry.queues() > 0 && !retry.ordered();
     }
 
-    /** Whether the message that comes back is likely on the disk alone. */
+    /** Whether the message that is sent back is probably only on disk. */
     boolean mustWaitFor(SendBack request) {
         return !store.isInMemory(request.physicalOffset());
     }
 
     /**
-     * Answers CONSUMER_SEND_MSG_BACK, also on a read-only broker: no other broker has the message.
+     * Handles CONSUMER_SEND_MSG_BACK, even on a read-only broker, because no other broker has the message.
      *
-     * @param host of the consumer
-     * @param creating creates the topic that the message goes to, if it is not there
+     * @param host the consumer's host
+     * @param creating creates the target topic if it does not exist
      */
     public CompletionStage<Reply> sendBack(SendBack request, String host, Executor creating) {
 
@@ -130,8 +133,8 @@ public final class Retrying {
                     "the record at offset " + request.physicalOffset() + " was never delivered; send back the"
                             + " commit log offset of a consumed message");
         }
-        Integer asked = request.maxReconsumeTimes();
-        int max = asked == null ? retry.maxTimes() : asked;
+        Integer requested = request.maxReconsumeTimes();
+        int max = requested == null ? retry.maxTimes() : requested;
         // The broker's own lease of a dead letter is not a retry.
         int retries = record.reconsumeTimes()
                 + Math.min(popRetries.applyAsInt(request.group(), record), Math.max(0, retry.maxTimes()));
@@ -152,7 +155,7 @@ public final class Retrying {
             writability.checkTopic(target);
             int level = dead ? 0 : request.delayLevel() > 0 ? request.delayLevel() : FIRST_LEVEL + retries;
             Message copy =
-                    RetryProperties.trimmed(settings.waiting().enter(again(record, target, level, retries)), dead);
+                    RetryProperties.trimmed(settings.waiting().enter(retryCopy(record, target, level, retries)), dead);
             return dead || RetryProperties.fits(copy)
                     ? store(request, record, copy, dead)
                     : sendBack(request, record, retries, true, host, creating);
@@ -161,29 +164,29 @@ public final class Retrying {
             return storeIn.apply(topic);
         }
         int queues = dead ? 1 : groups.of(request.group()).queues();
-        return CompletableFuture.supplyAsync(() -> created(name, queues, host), creating)
+        return CompletableFuture.supplyAsync(() -> findOrCreate(name, queues, host), creating)
                 .thenCompose(storeIn);
     }
 
-    /** The topic of a group's retries or dead letters; the group may be one that its consumer has made up. */
-    private TopicConfig created(String name, int queues, String host) {
+    /** Finds or creates a group's retry or dead letter topic. A quota applies, because a consumer can invent groups. */
+    private TopicConfig findOrCreate(String name, int queues, String host) {
         TopicConfig known = topics.find(name);
         if (known != null) {
             return known;
         }
-        StoreAnswers.checkTaking(store);
+        StoreResponses.checkWritable(store);
         return newTopics.create(host, () -> topics.createForRetry(name, queues));
     }
 
     private CompletionStage<Reply> store(SendBack request, MessageRecord record, Message copy, boolean dead) {
         try {
-            // The consumer goes on behind the message when it hears that this one is kept: no less will do than for a
-            // new one.
+            // The consumer moves past the message once it gets the response, so the copy must be as durable as a new
+            // message.
             return store.append(copy, true).handle((appended, failure) -> {
-                Appended stored = StoreAnswers.outcome(appended, failure);
+                Appended stored = StoreResponses.outcome(appended, failure);
                 if (!stored.replicated()) {
                     throw new RequestFailed(
-                            StoreAnswers.codeOf(stored),
+                            StoreResponses.codeOf(stored),
                             "the slaves did not acknowledge the message; send it back again, which may deliver it twice");
                 }
                 if (!stored.durable()) {
@@ -195,12 +198,12 @@ public final class Retrying {
                 return Reply.OK;
             });
         } catch (StoreRefused refused) {
-            throw StoreAnswers.of(refused);
+            throw StoreResponses.of(refused);
         }
     }
 
-    private Message again(MessageRecord record, TopicConfig topic, int level, int retries) {
-        // The original took zeros, which the store refuses.
+    private Message retryCopy(MessageRecord record, TopicConfig topic, int level, int retries) {
+        // Apache RocketMQ accepts NUL characters, which the store rejects.
         Map<String, String> properties =
                 MessageProperties.parse(record.properties().replace("\0", ""));
         if (!StoredProperties.holdsCopies(record.topic()) && !Parking.holdsWaitingMessages(record.topic())) {
@@ -225,13 +228,13 @@ public final class Retrying {
                 record.body());
     }
 
-    /** A message that a consumer sent to its retry topic itself: as it is, or on its way to the dead letters. */
-    Message perhapsDead(Message message, SendMessage request) {
+    /** Routes a message that a consumer sent to its retry topic itself, to the dead letter topic if necessary. */
+    Message route(Message message, SendMessage request) {
         String name = destination(request, groupOf(request));
         if (name.equals(request.topic())) {
             return message;
         }
-        TopicConfig topic = created(name, 1, message.bornHost().address());
+        TopicConfig topic = findOrCreate(name, 1, message.bornHost().address());
         writability.checkTopic(topic);
         return new Message(
                 topic.name(),
@@ -246,7 +249,7 @@ public final class Retrying {
                 message.body());
     }
 
-    /** Tells of such a message once it is stored in a topic. */
+    /** Notifies the observer that such a message was stored in a topic. */
     void stored(SendMessage request, String topic) {
         observer.sentBack(
                 groupOf(request),

@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The handlers of what comes in. */
+/** Handles sends and send-backs. */
 public final class SendHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(SendHandlers.class);
 
@@ -28,28 +28,30 @@ public final class SendHandlers {
     }
 
     /**
-     * Enters the handlers. They run on the event loop, where the message arrives and is stored without a hand-over, but for
-     * those that have to create a topic first, or to ask the disk for an old message.
+     * Registers the handlers. They run on the event loop, which stores a message without a thread switch, unless they
+     * have to create a topic first or read an old message from disk.
      *
-     * @param creating waits for the disk before a topic's first message
-     * @param lookups reads messages from the disk
+     * @param creating runs the first message of a topic, which blocks on disk I/O
+     * @param lookups reads messages from disk
      */
     public void enter(RequestTable.Builder table, Executor creating, Executor lookups) {
         register(table, creating, lookups, sending::send);
     }
 
-    /** The same, with a rate-limited warning for refused one-way sends, whose producers get no response. */
-    public void enter(RequestTable.Builder table, Executor creating, Executor lookups, LogLimiter noise) {
+    /**
+     * Registers the handlers with a rate-limited warning for rejected one-way sends, whose producers get no response.
+     */
+    public void enter(RequestTable.Builder table, Executor creating, Executor lookups, LogLimiter logLimiter) {
         register(
                 table,
                 creating,
                 lookups,
                 (request, exchange) -> exchange.command().isOneWay()
-                        ? sendOneWay(request, exchange, noise)
+                        ? sendOneWay(request, exchange, logLimiter)
                         : sending.send(request, exchange));
     }
 
-    private CompletionStage<Reply> sendOneWay(SendMessage request, Exchange exchange, LogLimiter noise) {
+    private CompletionStage<Reply> sendOneWay(SendMessage request, Exchange exchange, LogLimiter logLimiter) {
         CompletionStage<Reply> result;
         try {
             result = sending.send(request, exchange);
@@ -57,7 +59,7 @@ public final class SendHandlers {
             result = CompletableFuture.failedFuture(refusal);
         }
         return result.whenComplete((reply, failure) -> {
-            if (failure != null && noise.allows()) {
+            if (failure != null && logLimiter.allows()) {
                 LOG.warn(
                         "one-way message refused and lost topic=[{}] peer=[{}] reason=[{}]",
                         Quoted.bounded(request.topic()),

@@ -1,12 +1,12 @@
 package io.pharos.broker.send;
 
-/** Hears of what was stored. Called on any thread; must not block. */
+/** Observes stored messages. Called on any thread; must not block. */
 public interface SendObserver {
 
     /**
-     * Messages were stored together.
+     * Called when messages were stored together.
      *
-     * @param bytes of their bodies
+     * @param bytes the total size of their bodies
      */
     void stored(String topic, int queueId, int messages, int bytes);
 

@@ -4,12 +4,12 @@ import io.pharos.broker.delay.WaitingRoom;
 import io.pharos.protocol.message.Host;
 
 /**
- * What sending needs to know of the broker. Immutable.
+ * The broker settings that sends need. Immutable.
  *
- * @param cluster the broker's
- * @param region for traces
- * @param traceOn whether traces are wanted
- * @param host this broker as message ids say it
- * @param waiting where delayed messages wait
+ * @param cluster the broker's cluster
+ * @param region the region shown in traces
+ * @param traceOn whether tracing is enabled
+ * @param host this broker's address in message IDs
+ * @param waiting the delay topic mapping
  */
 public record SendSettings(String cluster, String region, boolean traceOn, Host host, WaitingRoom waiting) {}

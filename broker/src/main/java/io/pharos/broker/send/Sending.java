@@ -5,7 +5,7 @@ import io.pharos.broker.dedup.internal.Deduplicator;
 import io.pharos.broker.dedup.internal.Original;
 import io.pharos.broker.send.internal.Deferral;
 import io.pharos.broker.send.internal.LiteAdmission;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.takeover.internal.BatchTopics;
 import io.pharos.broker.timer.internal.Timers;
@@ -43,9 +43,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores what producers send. Thread-safe; waits for the memory of the log, and for the disk where a message is the first of
- * its topic or queue, see {@link #mustWaitFor}. The order of the checks is the original's ({@code SendMessageProcessor}), but
- * both permissions are looked at for every message.
+ * Stores the messages that producers send. Thread-safe. Blocks on the write to the page cache, and on disk I/O for the
+ * first message of a topic or queue; see {@link #mustWaitFor}. The checks have the order of Apache RocketMQ's {@code
+ * SendMessageProcessor}, but both permissions are checked for every message.
  */
 public final class Sending {
     private static final int MAX_BATCH_TOPIC = 127;
@@ -76,39 +76,39 @@ public final class Sending {
     private volatile @Nullable Deferral deferral;
     private volatile @Nullable Deduplicator deduplicator;
 
-    /** Stores into a store. */
+    /** Creates the service. */
     public Sending(
             MessageStore store,
             Topics topics,
             Writability writability,
             Retrying retrying,
             SendSettings settings,
-            Surroundings around) {
+            Surroundings dependencies) {
         this.store = store;
         this.topics = topics;
         this.writability = writability;
         this.retrying = retrying;
         this.settings = settings;
-        this.maxMessageBytes = around.maxMessageBytes;
-        this.observer = around.observer;
-        this.newTopics = around.newTopics;
+        this.maxMessageBytes = dependencies.maxMessageBytes;
+        this.observer = dependencies.observer;
+        this.newTopics = dependencies.newTopics;
         properties = new StoredProperties(settings);
         keys = new UniqueKeys(
-                around.clock, ZoneId.systemDefault(), settings.host().toBytes());
+                dependencies.clock, ZoneId.systemDefault(), settings.host().toBytes());
     }
 
     /**
-     * What else sending depends on.
+     * The other dependencies of sends.
      *
-     * @param maxMessageBytes longest body, asked for each time
-     * @param observer is told of what was stored
-     * @param newTopics that messages create
+     * @param maxMessageBytes supplies the maximum body size; called for each send
+     * @param observer notified of stored messages
+     * @param newTopics the quota on topics that messages create
      */
     public record Surroundings(Clock clock, IntSupplier maxMessageBytes, SendObserver observer, HostShares newTopics) {}
 
     /**
-     * Whether a message has to wait for its topic to be created. A queue that nobody has used since the start is opened where
-     * the message comes in.
+     * Whether a message has to wait for its topic to be created. A queue that has not been used since startup is opened
+     * on the thread that receives the message.
      */
     boolean mustWaitFor(SendMessage request) {
         String topic = request.topic();
@@ -139,16 +139,16 @@ public final class Sending {
         lite.admitBy(target);
     }
 
-    /** The broker as message ids say it. */
+    /** The broker's address in message IDs. */
     Host host() {
         return settings.host();
     }
 
     /**
-     * Stores a message and answers with its place.
+     * Stores a message and responds with its position.
      *
-     * @return fails when the store does not take it
-     * @throws RequestFailed when it may not be sent
+     * @return fails if the store rejects the message
+     * @throws RequestFailed if the send is not allowed
      */
     public CompletionStage<Reply> send(SendMessage request, Exchange exchange) {
         String peer = exchange.connection().peer();
@@ -180,15 +180,15 @@ public final class Sending {
         try {
             return request.batch() ? batch(request, topic, sent) : single(request, topic, sent);
         } catch (StoreRefused refused) {
-            return CompletableFuture.failedFuture(StoreAnswers.of(refused));
+            return CompletableFuture.failedFuture(StoreResponses.of(refused));
         }
     }
 
-    /** The answer to a message that is nowhere. */
+    /** Builds the response for a message that was not stored. */
     Reply unstored(SendMessage request) {
-        SendMessage.Answer answer = new SendMessage.Answer(
+        SendMessage.Answer header = new SendMessage.Answer(
                 "0", Math.max(0, request.queueId()), 0, null, settings.region(), settings.traceOn());
-        return Reply.ok(answer.toExt());
+        return Reply.ok(header.toExt());
     }
 
     private CompletionStage<Reply> single(SendMessage request, TopicConfig topic, Message sent) {
@@ -199,7 +199,7 @@ public final class Sending {
         if (!isRetry(topic)) {
             return storeOnce(message, uniqueKey, request, topic, wait);
         }
-        Message routed = retrying.perhapsDead(message, request);
+        Message routed = retrying.route(message, request);
         Message retry = RetryProperties.trimmed(routed, routed.topic().startsWith(Names.DEAD_LETTERS));
         return append(retry, uniqueKey, request, wait).thenApply(reply -> {
             retrying.stored(request, retry.topic());
@@ -289,10 +289,10 @@ public final class Sending {
     private CompletionStage<Reply> prepare(Message message, String uniqueKey, SendMessage request, boolean wait) {
         Deferral target = deferral("transactional");
         if (isTimed(message.properties())) {
-            // The timer starts at the commit, when a refusal would reach nobody.
+            // The timer starts at the commit, when a rejection could no longer reach the producer.
             long unused = target.dueMillis(message);
         }
-        return answer(target.prepare(message, request.producerGroup(), wait), message, uniqueKey, 0, request);
+        return respond(target.prepare(message, request.producerGroup(), wait), message, uniqueKey, 0, request);
     }
 
     private CompletionStage<Reply> append(Message message, String uniqueKey, SendMessage request, boolean wait) {
@@ -300,7 +300,7 @@ public final class Sending {
         CompletableFuture<Appended> appended = due > 0
                 ? deferral("timed").schedule(message, due, wait)
                 : store(settings.waiting().enter(message), wait);
-        return answer(appended, message, uniqueKey, due, request);
+        return respond(appended, message, uniqueKey, due, request);
     }
 
     private Deferral deferral(String kind) {
@@ -363,7 +363,7 @@ public final class Sending {
                 properties.added(),
                 batch.body());
         CompletableFuture<Appended> appended = store.appendIfPlain(shared, SPECIAL_PROPERTIES, waitsForStore(request));
-        return appended == null ? null : answer(appended, shared, null, 0, request);
+        return appended == null ? null : respond(appended, shared, null, 0, request);
     }
 
     private static boolean waitsForStore(SendMessage request) {
@@ -412,7 +412,7 @@ public final class Sending {
             return storeAllOnce(messages, request, window, wait);
         }
         boolean hasLite = messages.stream().anyMatch(LiteRouting::isMarked);
-        return answer(
+        return respond(
                 hasLite ? lite.append(messages, wait) : store.appendAll(messages, wait),
                 messages.get(0),
                 null,
@@ -430,21 +430,21 @@ public final class Sending {
                 return CompletableFuture.completedFuture(replies.mixed(verdict, null));
             }
             return target.append(fresh, wait).handle((result, failure) -> {
-                Appended appended = StoreAnswers.outcome(result, failure);
+                Appended appended = StoreResponses.outcome(result, failure);
                 Reply stored = stored(appended, fresh.get(0), null, 0, request);
                 return fresh.size() == verdict.size() ? replies.fresh(stored) : replies.mixed(verdict, appended);
             });
         });
     }
 
-    private CompletionStage<Reply> answer(
+    private CompletionStage<Reply> respond(
             CompletableFuture<Appended> future,
             Message message,
             @Nullable String uniqueKey,
             long due,
             SendMessage request) {
         return future.handle((appended, failure) ->
-                stored(StoreAnswers.outcome(appended, failure), message, uniqueKey, due, request));
+                stored(StoreResponses.outcome(appended, failure), message, uniqueKey, due, request));
     }
 
     private Reply stored(
@@ -463,10 +463,10 @@ public final class Sending {
         }
         String handle =
                 due > 0 && uniqueKey != null ? deferral("timed").recallHandle(topic, uniqueKey, due, appended) : null;
-        SendMessage.Answer answer = new SendMessage.Answer(
+        SendMessage.Answer header = new SendMessage.Answer(
                 id, queue, appended.queueOffset(), uniqueKey, settings.region(), settings.traceOn(), handle);
-        int code = StoreAnswers.codeOf(appended);
-        return new Reply(code, StoreAnswers.remarkOf(code), answer.toExt(), Command.NO_BODY);
+        int code = StoreResponses.codeOf(appended);
+        return new Reply(code, StoreResponses.remarkOf(code), header.toExt(), Command.NO_BODY);
     }
 
     private TopicConfig topicOf(SendMessage request, String host) {
@@ -483,7 +483,7 @@ public final class Sending {
                     ResponseCode.NO_PERMISSION, "Sending message to topic[" + request.topic() + "] is forbidden.");
         }
         writability.checkBroker();
-        StoreAnswers.checkTaking(store);
+        StoreResponses.checkWritable(store);
         return newTopics.create(
                 host,
                 () -> request.topic().startsWith(Names.RETRY)
@@ -510,7 +510,7 @@ public final class Sending {
         return topic.filterType().equals("MULTI_TAG") ? plain | SysFlag.MULTI_TAGS : plain;
     }
 
-    static RequestFailed illegal(String why) {
-        return new RequestFailed(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal: " + why);
+    static RequestFailed illegal(String reason) {
+        return new RequestFailed(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal: " + reason);
     }
 }

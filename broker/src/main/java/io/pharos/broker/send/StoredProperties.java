@@ -79,7 +79,7 @@ final class StoredProperties {
 
     private static String withoutRemoved(String topic, String sent) {
         Map<String, String> pairs = MessageProperties.parse(sent);
-        // Only a delivery has an offset in a lite topic. Without one, the producer asks for a dispatch, which is
+        // Only a delivery has an offset in a lite topic. Without one, the producer requests a dispatch, which is
         // refused.
         if (pairs.containsKey(LiteTopics.OFFSET)) {
             pairs.remove(LiteTopics.DISPATCH);

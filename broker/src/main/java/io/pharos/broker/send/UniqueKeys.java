@@ -7,9 +7,9 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Keys for messages whose producer gave them none, in the form of the original's clients: address (4 bytes), process (2),
- * something of this object (4), milliseconds since the month began (4), counter (2), in upper-case hexadecimal. Tools look for
- * a message around the time that its key says. Thread-safe.
+ * Generates unique keys for messages without one, in the format of Apache RocketMQ's clients: address (4 bytes),
+ * process id (2), identity hash of this object (4), milliseconds since the start of the month (4) and counter (2), in
+ * upper-case hexadecimal. Tools search for a message around the time in its key. Thread-safe.
  */
 final class UniqueKeys {
     private final Clock clock;
@@ -18,10 +18,10 @@ final class UniqueKeys {
     private final AtomicInteger counter = new AtomicInteger();
 
     /**
-     * Begins with nothing given out.
+     * Creates the generator.
      *
-     * @param zone in which months begin
-     * @param address 4 or more bytes; the last four count
+     * @param zone the time zone in which months start
+     * @param address at least 4 bytes, of which the last four are used
      */
     UniqueKeys(Clock clock, ZoneId zone, byte[] address) {
         this.clock = clock;

@@ -7,25 +7,23 @@ import io.pharos.protocol.route.TopicConfig;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
-/**
- * Whether a message may be stored: the broker's permission AND the topic's, looked at for every message. Thread-safe.
- */
+/** Checks, for every message, that both the broker and the topic are writable. Thread-safe. */
 public final class Writability {
     private final String broker;
     private final IntSupplier brokerPermission;
     private final Predicate<String> inGracePeriod;
 
     /**
-     * Asks for the broker's permission each time.
+     * Creates the check, which reads the broker's permission each time.
      *
-     * @param broker name, for refusals
+     * @param broker the broker name, for error remarks
      */
     public Writability(String broker, IntSupplier brokerPermission) {
         this(broker, brokerPermission, topic -> false);
     }
 
     /**
-     * The same with a grace period for topics.
+     * Creates the check with a grace period for topics.
      *
      * @param inGracePeriod whether a topic became read-only so recently that producers may still have the old route
      */
@@ -36,9 +34,9 @@ public final class Writability {
     }
 
     /**
-     * Refuses what may not be written.
+     * Rejects a send if the broker or the topic is not writable.
      *
-     * @throws RequestFailed with a code on which producers turn to another broker
+     * @throws RequestFailed with a code on which producers try another broker
      */
     public void check(TopicConfig topic) {
         checkBroker();
@@ -55,7 +53,7 @@ public final class Writability {
         }
     }
 
-    /** Refuses everything while the broker takes nothing; to be asked before a topic is created for a message, too. */
+    /** Rejects a send if the broker is not writable. Must also be called before a topic is created for a message. */
     void checkBroker() {
         if ((brokerPermission.getAsInt() & Permission.WRITE) == 0) {
             throw new RequestFailed(

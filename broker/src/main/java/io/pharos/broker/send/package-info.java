@@ -1,4 +1,4 @@
-/** What comes in: messages that producers send and that consumers send back. */
+/** Stores the messages that producers send and that consumers send back. */
 @NullMarked
 package io.pharos.broker.send;
 

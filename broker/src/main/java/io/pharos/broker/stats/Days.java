@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts messages of topics that are not the system's, and knows how many there were at the last two midnights, so that a reader
- * can tell the days apart. Thread-safe. Source: the original's {@code BrokerStats}.
+ * Counts the messages of non-system topics, and keeps the totals at the last two midnights, so that a reader can
+ * compute daily counts. Thread-safe. Source: Apache RocketMQ's {@code BrokerStats}.
  */
 public final class Days {
     private final LongAdder total = new LongAdder();
@@ -25,7 +25,7 @@ public final class Days {
         total.add(messages);
     }
 
-    /** Looks whether another day has begun. */
+    /** Checks whether a new day has begun. */
     synchronized void sample(long wallMillis) {
         LocalDate now = LocalDate.ofInstant(Instant.ofEpochMilli(wallMillis), zone);
         if (day != null && now.isAfter(day)) {
@@ -35,17 +35,17 @@ public final class Days {
         day = now;
     }
 
-    /** All since the start. */
+    /** The total since startup. */
     public long now() {
         return total.sum();
     }
 
-    /** Those before today. */
+    /** The total at the start of today. */
     public synchronized long todayMorning() {
         return todayMorning;
     }
 
-    /** Those before yesterday. */
+    /** The total at the start of yesterday. */
     public synchronized long yesterdayMorning() {
         return yesterdayMorning;
     }

@@ -2,9 +2,11 @@ package io.pharos.broker.stats;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Something that goes through the broker all the time: how much of it since the start, and how much a second lately. */
+/** A broker-wide counter with its total since startup and its recent rates per second. */
 public final class Flow {
-    /** Periods of {@link Meter#SHORT}: the last ten seconds, minute and ten minutes, as the original shows flows. */
+    /**
+     * Ten seconds, one minute and ten minutes in periods of {@link Meter#SHORT}: the rates that Apache RocketMQ shows.
+     */
     private static final int[] SHOWN = {1, 6, 60};
 
     private final LongAdder total = new LongAdder();
@@ -18,12 +20,12 @@ public final class Flow {
         window.sample(nanos, total.sum(), 0);
     }
 
-    /** All since the start. */
+    /** The total since startup. */
     public long total() {
         return total.sum();
     }
 
-    /** Per second in the last ten seconds, minute and ten minutes, or since the start where that is later. */
+    /** The rates per second over the last ten seconds, minute and ten minutes, or since startup if that is shorter. */
     public double[] perSecond() {
         double[] rates = new double[SHOWN.length];
         for (int i = 0; i < rates.length; i++) {

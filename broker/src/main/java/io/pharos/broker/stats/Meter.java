@@ -4,9 +4,9 @@ import io.pharos.protocol.broker.BrokerStats;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A counter that many threads add to without getting in each other's way. */
+/** A counter that many threads can add to without contention. */
 final class Meter {
-    /** How often each window is read. Source: the original's {@code StatsItemSet}. */
+    /** The sampling periods of the windows. Source: Apache RocketMQ's {@code StatsItemSet}. */
     static final Duration SHORT = Duration.ofSeconds(10);
 
     static final Duration MIDDLE = Duration.ofMinutes(10);
@@ -21,13 +21,13 @@ final class Meter {
     private final Window hour = new Window(MIDDLE, PERIODS_PER_SHORT_WINDOW + 1);
     private final Window day = new Window(LONG, PERIODS_PER_LONG_WINDOW + 1);
 
-    /** Counts an event of some weight. */
+    /** Counts one event with the given amount. */
     void add(long amount) {
         value.add(amount);
         times.increment();
     }
 
-    /** Counts without an event: the average per event stays 0. */
+    /** Adds an amount without counting an event, so the average per event stays 0. */
     void addOnly(long amount) {
         value.add(amount);
     }
@@ -48,12 +48,12 @@ final class Meter {
         return new BrokerStats(minute.read(), hour.read(), day.read());
     }
 
-    /** All that was counted since the start. */
+    /** The total since startup. */
     long sum() {
         return value.sum();
     }
 
-    /** Per second in about the last minute. */
+    /** The rate per second over about the last minute. */
     double tps() {
         return minute.read().tps();
     }

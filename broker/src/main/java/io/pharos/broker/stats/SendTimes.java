@@ -9,17 +9,17 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * How long producers waited for their answers, from the read of a request on. Thread-safe; counting waits for nothing.
+ * Measures send latency, from reading a request to its response. Thread-safe; recording never blocks.
  *
- * <p>The spread is that of the last full minute. Source of the classes that it is shown in: the original's {@code
+ * <p>The distribution is that of the last full minute. Source of its buckets: Apache RocketMQ's {@code
  * StoreStatsService}.
  */
 public final class SendTimes implements RemotingObserver {
     private static final int DIGITS = 2;
-    private static final long LONGEST_MICROS = TimeUnit.HOURS.toMicros(1);
+    private static final long MAX_MICROS = TimeUnit.HOURS.toMicros(1);
     private static final double MICROS = 1_000;
 
-    private static final String[] CLASSES = {
+    private static final String[] BUCKETS = {
         "<=0ms",
         "0~10ms",
         "10~50ms",
@@ -35,64 +35,64 @@ public final class SendTimes implements RemotingObserver {
         "10s~"
     };
 
-    /** Where each class ends, in milliseconds; the last has no end. */
-    private static final long[] ENDS = {1, 10, 50, 100, 200, 500, 1_000, 2_000, 3_000, 4_000, 5_000, 10_000};
+    /** The upper bound of each bucket in milliseconds; the last bucket has none. */
+    private static final long[] BUCKET_ENDS = {1, 10, 50, 100, 200, 500, 1_000, 2_000, 3_000, 4_000, 5_000, 10_000};
 
-    private final Recorder recorder = new Recorder(LONGEST_MICROS, DIGITS);
+    private final Recorder recorder = new Recorder(MAX_MICROS, DIGITS);
     private final LongAdder failed = new LongAdder();
     private volatile Histogram minute = recorder.getIntervalHistogram();
     private volatile long longestMicros;
 
-    /** Others than sends are passed over. */
+    /** Records a send. Other requests are ignored. */
     @Override
     public void answered(int code, int result, boolean oneWay, long nanos) {
         if (code != SendMessage.LONG.code() && code != SendMessage.SHORT.code() && code != SendMessage.BATCH.code()) {
             return;
         }
         if (result == ResponseCode.SUCCESS || result == ResponseCode.FLUSH_DISK_TIMEOUT) {
-            recorder.recordValue(Math.min(LONGEST_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos)));
+            recorder.recordValue(Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos)));
         } else {
             failed.increment();
         }
     }
 
-    /** Begins another minute. */
-    void turn() {
+    /** Starts the next minute. */
+    void rotate() {
         Histogram last = recorder.getIntervalHistogram();
         longestMicros = Math.max(longestMicros, last.getMaxValue());
         minute = last;
     }
 
-    /** Requests that were refused. */
+    /** The number of rejected sends. */
     public long failed() {
         return failed.sum();
     }
 
-    /** The longest since the start, up to the last full minute. Milliseconds. */
+    /** The highest latency in milliseconds from startup to the last full minute. */
     public long longestMillis() {
         return TimeUnit.MICROSECONDS.toMillis(longestMicros);
     }
 
     /**
-     * What most took no longer than.
+     * Returns a latency percentile.
      *
-     * @param percent of the requests
-     * @return milliseconds; 0 when there was no request
+     * @param percent the percentile
+     * @return milliseconds; 0 if there was no request
      */
     public double millis(double percent) {
         Histogram last = minute;
         return last.getTotalCount() == 0 ? 0 : last.getValueAtPercentile(percent) / MICROS;
     }
 
-    /** How many took how long, as the original writes it: {@code [<=0ms]:5 [0~10ms]:2 ...}. */
+    /** Formats the latency distribution as Apache RocketMQ does: {@code [<=0ms]:5 [0~10ms]:2 ...}. */
     public String spread() {
         Histogram last = minute;
         StringBuilder text = new StringBuilder();
         long start = 0;
-        for (int i = 0; i < CLASSES.length; i++) {
-            long end = i < ENDS.length ? TimeUnit.MILLISECONDS.toMicros(ENDS[i]) : LONGEST_MICROS + 1;
+        for (int i = 0; i < BUCKETS.length; i++) {
+            long end = i < BUCKET_ENDS.length ? TimeUnit.MILLISECONDS.toMicros(BUCKET_ENDS[i]) : MAX_MICROS + 1;
             long count = last.getTotalCount() == 0 ? 0 : last.getCountBetweenValues(start, end - 1);
-            text.append('[').append(CLASSES[i]).append("]:").append(count).append(' ');
+            text.append('[').append(BUCKETS[i]).append("]:").append(count).append(' ');
             start = end;
         }
         return text.toString();

@@ -22,18 +22,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what comes in and what is given out, by topic and group. Thread-safe; counting waits for nothing.
+ * Counts stored and delivered messages by topic and group. Thread-safe; counting never blocks.
  *
- * <p>Names, keys and windows are the original's (source: {@code BrokerStatsManager}, {@code StatsItem}): what was counted
- * shows when it was sampled, which is every 10 seconds for the last minute, every 10 minutes for the last hour, and every
- * hour for the last day. Times are measured by the monotonic clock, so that a clock that is set does not spoil rates.
+ * <p>Names, keys and windows are those of Apache RocketMQ's {@code BrokerStatsManager} and {@code StatsItem}. Counts
+ * become visible when they are sampled: every 10 seconds for the last minute, every 10 minutes for the last hour, and
+ * every hour for the last day. Times come from the monotonic clock, so that clock changes do not distort rates.
  */
 public final class Statistics implements SendObserver, PullObserver, Rates {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final Names names;
     private final Clock clock;
-    private final long mostGroups;
+    private final long maxGroups;
     private volatile MemoryAccount memory = MemoryAccount.unlimited();
     private final Map<String, Traffic> topics = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Traffic> groups = new ConcurrentHashMap<>();
@@ -48,20 +48,21 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     /**
      * Creates the counters.
      *
-     * @param mostGroups groups in topics that have counters of their own; the others count for the broker only
+     * @param maxGroups the maximum number of pairs of group and topic with their own counters; further pairs count only
+     *     for the broker
      */
-    public Statistics(Names names, Clock clock, long mostGroups) {
+    public Statistics(Names names, Clock clock, long maxGroups) {
         this.names = names;
         this.clock = clock;
-        this.mostGroups = mostGroups;
+        this.maxGroups = maxGroups;
     }
 
     /**
-     * What names mean.
+     * Classifies the names that are counted.
      *
-     * @param cluster the key of what is counted for the whole broker
-     * @param isGroup whether there is a group: others, whose names clients may make up, have no counters of their own
-     * @param isSystemTopic whether a topic does not count for what went through in a day
+     * @param cluster the key of the broker-wide counters
+     * @param isGroup whether a group exists; other names, which clients can invent, get no counters
+     * @param isSystemTopic whether a topic is excluded from the daily totals
      */
     public record Names(String cluster, Predicate<String> isGroup, Predicate<String> isSystemTopic) {}
 
@@ -85,15 +86,15 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     }
 
     /**
-     * Begins to sample.
+     * Starts sampling.
      *
-     * @return ends it
+     * @return stops the sampling
      */
     public Scheduler.Cancellation start(Scheduler scheduler) {
         List<Scheduler.Cancellation> tasks = List.of(
                 sampling(scheduler, Meter.SHORT, Meter::sampleMinute),
                 scheduler.every(Meter.SHORT, () -> throughput.sample(clock.monotonicNanos(), clock.wallMillis())),
-                scheduler.every(MINUTE, sendTimes::turn),
+                scheduler.every(MINUTE, sendTimes::rotate),
                 sampling(scheduler, Meter.MIDDLE, Meter::sampleHour),
                 sampling(scheduler, Meter.LONG, Meter::sampleDay));
         return () -> tasks.forEach(Scheduler.Cancellation::cancel);
@@ -147,11 +148,11 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         throughput.given(messages, names.isSystemTopic.test(topic));
     }
 
-    private <V> @Nullable V counters(Map<TopicGroup, V> all, TopicGroup key, Supplier<V> made) {
+    private <V> @Nullable V counters(Map<TopicGroup, V> all, TopicGroup key, Supplier<V> factory) {
         V known = all.get(key);
-        return known != null || all.size() >= mostGroups || !memory.hasRoomFor(1)
+        return known != null || all.size() >= maxGroups || !memory.hasRoomFor(1)
                 ? known
-                : all.computeIfAbsent(key, fresh -> made.get());
+                : all.computeIfAbsent(key, fresh -> factory.get());
     }
 
     @Override
@@ -159,12 +160,12 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         throughput.looked(found, nanos);
     }
 
-    /** What goes through the whole broker. */
+    /** The broker-wide throughput. */
     public Throughput throughput() {
         return throughput;
     }
 
-    /** How long producers wait; has to be told of answers. */
+    /** The send latencies. The caller must register this as an observer of responses. */
     public SendTimes sendTimes() {
         return sendTimes;
     }
@@ -185,29 +186,29 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         }
     }
 
-    /** Takes what was counted of a topic, or of a group in a topic, since the start. */
+    /** Receives the totals since startup of a topic, or of a group in a topic. */
     @FunctionalInterface
     public interface Totals {
 
         /**
-         * Takes it.
+         * Receives one total.
          *
-         * @param group null for what came into the topic
+         * @param group null for the messages stored in the topic
          */
         void of(String topic, @Nullable String group, long messages, long bytes);
     }
 
-    /** Gives what came in, by topic. */
+    /** Visits the totals of stored messages, by topic. */
     public void eachTopic(Totals totals) {
         topics.forEach((topic, traffic) -> totals.of(topic, null, traffic.messages.sum(), traffic.bytes.sum()));
     }
 
-    /** Gives what was given out, by topic and group. */
+    /** Visits the totals of delivered messages, by topic and group. */
     public void eachGroup(Totals totals) {
         groups.forEach((key, traffic) -> totals.of(key.topic, key.group, traffic.messages.sum(), traffic.bytes.sum()));
     }
 
-    /** Messages of a group that became dead letters since the start. */
+    /** Visits the number of dead letters since startup, by group. */
     public void eachDead(BiConsumer<String, Long> totals) {
         Map<String, Long> byGroup = new HashMap<>();
         dead.forEach((key, count) -> byGroup.merge(key.group, count.sum(), Long::sum));
@@ -248,11 +249,11 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     }
 
     /**
-     * What was counted.
+     * Returns one statistic.
      *
-     * @param name as the original's {@code TOPIC_PUT_NUMS}
-     * @param key a topic, {@code topic@group} or the cluster, by the name
-     * @return null when nothing ever was
+     * @param name a name of Apache RocketMQ, such as {@code TOPIC_PUT_NUMS}
+     * @param key a topic, {@code topic@group} or the cluster, depending on the name
+     * @return null if nothing was ever counted for it
      */
     public @Nullable BrokerStats find(String name, String key) {
         Meter meter = meter(name, key);
@@ -285,7 +286,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         return traffic == null ? null : traffic.bytes;
     }
 
-    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    /** Makes the counters part of a broker's memory budget. Not part of the public API. */
     public void limitBy(MemoryAccount account) {
         memory = account.countBy(() -> (long) groups.size() + sentBack.size());
     }

@@ -3,25 +3,25 @@ package io.pharos.broker.stats;
 import java.time.ZoneId;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What goes through the whole broker, whatever its topic. Thread-safe; counting waits for nothing. */
+/** The throughput of the whole broker, over all topics. Thread-safe; counting never blocks. */
 public final class Throughput {
     private final Flow put = new Flow();
     private final Flow putBytes = new Flow();
-    private final Flow given = new Flow();
+    private final Flow delivered = new Flow();
     private final Flow found = new Flow();
     private final Flow missed = new Flow();
-    private final AtomicLong longestLookNanos = new AtomicLong();
+    private final AtomicLong longestReadNanos = new AtomicLong();
     private final Days putDays;
-    private final Days givenDays;
+    private final Days deliveredDays;
 
     /**
-     * Has counted nothing yet.
+     * Creates the counters.
      *
-     * @param zone where days begin
+     * @param zone the time zone in which days start
      */
     Throughput(ZoneId zone) {
         putDays = new Days(zone);
-        givenDays = new Days(zone);
+        deliveredDays = new Days(zone);
     }
 
     void stored(int messages, int bytes, boolean isSystem) {
@@ -33,25 +33,25 @@ public final class Throughput {
     }
 
     void given(int messages, boolean isSystem) {
-        given.add(messages);
+        delivered.add(messages);
         if (!isSystem) {
-            givenDays.add(messages);
+            deliveredDays.add(messages);
         }
     }
 
     void looked(boolean hasFound, long nanos) {
         (hasFound ? found : missed).add(1);
-        if (nanos > longestLookNanos.get()) {
-            longestLookNanos.accumulateAndGet(nanos, Math::max);
+        if (nanos > longestReadNanos.get()) {
+            longestReadNanos.accumulateAndGet(nanos, Math::max);
         }
     }
 
     void sample(long nanos, long wallMillis) {
-        for (Flow flow : new Flow[] {put, putBytes, given, found, missed}) {
+        for (Flow flow : new Flow[] {put, putBytes, delivered, found, missed}) {
             flow.sample(nanos);
         }
         putDays.sample(wallMillis);
-        givenDays.sample(wallMillis);
+        deliveredDays.sample(wallMillis);
     }
 
     /** Messages that were stored. */
@@ -64,24 +64,24 @@ public final class Throughput {
         return putBytes;
     }
 
-    /** Messages that were given out. */
+    /** Messages that were delivered. */
     public Flow given() {
-        return given;
+        return delivered;
     }
 
-    /** Looks into queues that found a message to give out. */
+    /** Queue reads that found a message to deliver. */
     public Flow found() {
         return found;
     }
 
-    /** Looks into queues that found none. */
+    /** Queue reads that found no message. */
     public Flow missed() {
         return missed;
     }
 
-    /** The longest look into a queue since the start, in milliseconds. */
+    /** The longest queue read since startup, in milliseconds. */
     public long longestLookMillis() {
-        return longestLookNanos.get() / 1_000_000;
+        return longestReadNanos.get() / 1_000_000;
     }
 
     /** Messages that were stored, by day. */
@@ -89,8 +89,8 @@ public final class Throughput {
         return putDays;
     }
 
-    /** Messages that were given out, by day. */
+    /** Messages that were delivered, by day. */
     public Days givenDays() {
-        return givenDays;
+        return deliveredDays;
     }
 }

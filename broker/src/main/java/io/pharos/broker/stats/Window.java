@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 
-/** Readings of a counter at regular times, of which the oldest and the newest tell what happened between. Thread-safe. */
+/** A sliding window of periodic samples of a counter. Results come from the oldest and the newest. Thread-safe. */
 final class Window {
     private static final double NANOS = 1e9;
 
@@ -15,10 +15,10 @@ final class Window {
     private final Deque<Sample> samples = new ArrayDeque<>();
 
     /**
-     * Creates one without readings.
+     * Creates an empty window.
      *
-     * @param period between two of them
-     * @param kept the newest of them, 2 or more
+     * @param period the interval between samples
+     * @param kept the number of samples to keep; at least 2
      */
     Window(Duration period, int kept) {
         this.periodNanos = period.toNanos();
@@ -27,7 +27,7 @@ final class Window {
 
     private record Sample(long nanos, long value, long times) {}
 
-    /** Takes a reading. The first one counts from zero, a period before it. */
+    /** Adds a sample. The first one is compared with zero, one period earlier. */
     synchronized void sample(long nanos, long value, long times) {
         if (samples.isEmpty()) {
             samples.add(new Sample(nanos - periodNanos, 0, 0));
@@ -38,7 +38,7 @@ final class Window {
         }
     }
 
-    /** Per second in the last periods, or in as many as there are readings of; 0 when there is none. */
+    /** The rate per second over the last periods, or over as many as have samples; 0 without samples. */
     synchronized double rate(int periods) {
         Iterator<Sample> newestFirst = samples.descendingIterator();
         if (!newestFirst.hasNext()) {
@@ -53,7 +53,7 @@ final class Window {
         return nanos <= 0 ? 0 : (last.value - first.value) * NANOS / nanos;
     }
 
-    /** What was counted between the oldest and the newest reading. */
+    /** Returns the counts between the oldest and the newest sample. */
     synchronized BrokerStats.Item read() {
         if (samples.isEmpty()) {
             return BrokerStats.Item.NOTHING;

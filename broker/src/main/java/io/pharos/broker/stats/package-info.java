@@ -1,4 +1,4 @@
-/** What the broker counts of topics and groups, and how much of it there was lately. */
+/** The broker's statistics by topic and group: totals and recent rates. */
 @NullMarked
 package io.pharos.broker.stats;
 

@@ -13,20 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A table that either broker, this or the original, reads as the other wrote it. It is never forgotten silently: when it was
- * there and no copy is good, no start goes on without it. Blocks on the disk. Thread-safe.
+ * A table file that both Pharos and Apache RocketMQ can read and write. It is never lost silently: if it existed and no
+ * copy is valid, startup fails. Blocks on disk I/O. Thread-safe.
  */
 public final class TableFile {
     private static final Logger LOG = LoggerFactory.getLogger(TableFile.class);
     private static final int GENERATIONS = 3;
-    private static final int MOST_ENTRIES = 250_000;
+    private static final int MAX_ENTRIES = 250_000;
 
     private final GenerationalFile file;
 
     /**
-     * Reads and writes nothing yet.
+     * Does not access the file yet.
      *
-     * @param decoder throws {@link RequestFailed} for what is no such table
+     * @param decoder throws {@link RequestFailed} for invalid content
      */
     public TableFile(Path path, Function<ByteBuffer, ?> decoder, FileOps files) {
         file = GenerationalFile.plain(path, GENERATIONS, content -> isTable(path, content, decoder), files);
@@ -42,16 +42,17 @@ public final class TableFile {
         }
     }
 
-    /** Its absolute path. */
+    /** The absolute path of the file. */
     public Path path() {
         return file.path();
     }
 
     /**
-     * The newest good content, which the decoder takes; empty when there never was any.
+     * Loads the newest content that the decoder accepts; empty if the file was never written.
      *
-     * @param loss what a start without it means, as in "to begin without topics"
-     * @throws IOException when files are there, or were at an earlier start, and none is good; names file and remedy
+     * @param loss the effect of starting without the table, such as "to start without topics"
+     * @throws IOException if files exist, or existed at an earlier startup, and none is valid; the message names the
+     *     file and the remedy
      */
     public Optional<byte[]> load(String loss) throws IOException {
         GenerationalFile.Loaded loaded = file.load();
@@ -70,42 +71,42 @@ public final class TableFile {
     }
 
     /**
-     * Replaces the content; it is on the disk when this returns.
+     * Replaces the content and flushes it.
      *
-     * @throws IOException names the file and the reason
+     * @throws IOException on failure; the message names the file and the reason
      */
     public void write(byte[] content) throws IOException {
         file.write(content);
     }
 
-    /** Writes a changed table, and lets it count. */
+    /** Writes a changed table and applies it. */
     @FunctionalInterface
     public interface Writing {
         void run() throws IOException;
     }
 
     /**
-     * Makes a change that somebody asked for.
+     * Applies a requested change to a table.
      *
-     * @param what is changed
-     * @param things that the table has, in the plural
-     * @param before how many it has
-     * @param after how many it would have
-     * @throws RequestFailed 1 when that is more than before and than there may be, or the disk does not take it
+     * @param subject what is changed, for error messages
+     * @param entryName the name of the table's entries, in the plural
+     * @param before the current number of entries
+     * @param after the number of entries after the change
+     * @throws RequestFailed with code 1 if the table would grow beyond its limit, or the write fails
      */
-    public static void change(String what, String things, int before, int after, Writing writing) {
-        if (after > MOST_ENTRIES && after > before) {
+    public static void change(String subject, String entryName, int before, int after, Writing writing) {
+        if (after > MAX_ENTRIES && after > before) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    what + " not created: this broker has " + before + " " + things + " and allows at most "
-                            + MOST_ENTRIES + "; delete those that nobody uses");
+                    subject + " not created: this broker has " + before + " " + entryName + " and allows at most "
+                            + MAX_ENTRIES + "; delete unused ones");
         }
         try {
             writing.run();
         } catch (IOException failure) {
-            LOG.error("{} not stored what=[{}]", things, what, failure);
+            LOG.error("{} not stored what=[{}]", entryName, subject, failure);
             throw new RequestFailed(
-                    ResponseCode.SYSTEM_ERROR, what + " not changed: it could not be stored, see the broker's log");
+                    ResponseCode.SYSTEM_ERROR, subject + " not changed: it could not be stored, see the broker's log");
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The files of the original in which a broker keeps what it must not forget. */
+/** The files, in Apache RocketMQ's format, that hold a broker's durable tables. */
 @NullMarked
 package io.pharos.broker.table;
 

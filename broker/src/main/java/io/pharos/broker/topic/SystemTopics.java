@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The broker's own topics. Source: the original's {@code TopicConfigManager} and {@code TopicValidator}. */
+/** The broker's system topics. Source: Apache RocketMQ's {@code TopicConfigManager} and {@code TopicValidator}. */
 final class SystemTopics {
-    /** Whose settings topics that are created by a message get. */
+    /** The topic whose settings automatically created topics inherit. */
     static final String TEMPLATE = "TBW102";
 
     private static final String PREFIX = "rmq_sys_";
@@ -43,7 +43,7 @@ final class SystemTopics {
 
     private SystemTopics() {}
 
-    /** What a broker has from its start. */
+    /** Returns the topics that a broker has from startup. */
     static List<TopicConfig> of(TopicSettings settings) {
         List<TopicConfig> topics = new ArrayList<>();
         topics.add(topic("SELF_TEST_TOPIC", 1, READ_WRITE));
@@ -63,7 +63,7 @@ final class SystemTopics {
         return topics;
     }
 
-    /** Whether a topic is as the settings say, and nobody can change it otherwise. */
+    /** Whether a topic is defined only by the broker's settings and cannot be changed otherwise. */
     static boolean isConfigured(String topic, TopicSettings settings) {
         return topic.equals(TEMPLATE) || topic.equals(settings.cluster()) || topic.equals(settings.broker());
     }
@@ -72,7 +72,7 @@ final class SystemTopics {
         return NAMES.contains(topic) || topic.startsWith(PREFIX);
     }
 
-    /** Whether clients may not send to it: anything that a broker writes for itself. */
+    /** Whether clients may not send to a topic, because the broker writes it for itself. */
     static boolean isForbidden(String topic) {
         return FORBIDDEN.contains(topic) || topic.startsWith(PREFIX);
     }

@@ -1,16 +1,17 @@
 package io.pharos.broker.topic;
 
 /**
- * What the table of topics is made by. Immutable. Names in brackets are the original's keys.
+ * The settings of the topic table. Immutable. The names in parentheses are Apache RocketMQ's keys.
  *
- * @param cluster the broker's (brokerClusterName)
- * @param broker its name (brokerName)
+ * @param cluster the broker's cluster (brokerClusterName)
+ * @param broker the broker name (brokerName)
  * @param autoCreate whether a message to an unknown topic creates it (autoCreateTopicEnable)
- * @param defaultQueues queues of the template topic, and most of a created one (defaultTopicQueueNums)
- * @param clusterTopic whether the topic named as the cluster may be read and written (clusterTopicEnable)
- * @param brokerTopic whether the topic named as the broker may be read and written (brokerTopicEnable)
- * @param traceTopic name of the topic for traces; empty for none (traceTopicEnable, msgTraceTopicName)
- * @param delayLevels how many there are (messageDelayLevel)
+ * @param defaultQueues the queues of the template topic, and the maximum for an automatically created one
+ *     (defaultTopicQueueNums)
+ * @param clusterTopic whether the topic named after the cluster is readable and writable (clusterTopicEnable)
+ * @param brokerTopic whether the topic named after the broker is readable and writable (brokerTopicEnable)
+ * @param traceTopic the name of the trace topic; empty for none (traceTopicEnable, msgTraceTopicName)
+ * @param delayLevels the number of delay levels (messageDelayLevel)
  */
 public record TopicSettings(
         String cluster,

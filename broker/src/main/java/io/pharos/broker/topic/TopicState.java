@@ -92,7 +92,7 @@ final class TopicState implements StateComponent {
         return current.weight;
     }
 
-    /** Takes the table that the file holds. */
+    /** Sets the table that was loaded from the file. */
     void load(TopicTable table) {
         set(table, table.dataVersion());
         synchronized (fileLock) {
@@ -108,7 +108,7 @@ final class TopicState implements StateComponent {
         byName.keySet().retainAll(table.topics().keySet());
     }
 
-    /** Takes another replica's table. */
+    /** Replaces the table with another replica's. */
     void replace(TopicTable table) throws IOException {
         Version before = current;
         set(table, before.number.next(clock.wallMillis()));

@@ -34,15 +34,15 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics of the broker. A change is durable before its method returns. In a broker it is a commit log record and the
- * file is a snapshot ({@link #logTo}); otherwise the file is written. Thread-safe.
+ * The topics of the broker. A change is durable before its method returns. In a broker it is a commit log record and
+ * the file is a snapshot ({@link #logTo}); otherwise the file is written. Thread-safe.
  *
- * <p>The file is the original's {@code topics.json}: a broker of either kind reads what the other wrote, and members that
- * only a newer one understands are kept for it.
+ * <p>The file is Apache RocketMQ's {@code topics.json}. Each kind of broker reads the other's file, and fields that
+ * only a newer broker understands are preserved.
  */
 public final class Topics {
 
-    /** Queues that a topic may have. */
+    /** The maximum number of queues in a topic. */
     public static final int MOST_QUEUES = 65_535;
 
     private static final int READ_WRITE = Permission.READ | Permission.WRITE;
@@ -55,7 +55,7 @@ public final class Topics {
     private volatile Consumer<List<Change>> featureCheck = changes -> {};
     private final Clock clock;
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
-    private final Object writing = new Object();
+    private final Object writeLock = new Object();
 
     /** When topics lost their write permission, in monotonic nanoseconds. */
     private final Map<String, Long> readOnlySince = new ConcurrentHashMap<>();
@@ -75,24 +75,24 @@ public final class Topics {
     }
 
     /**
-     * What became of a topic.
+     * A change to a topic.
      *
-     * @param before null when it is new
-     * @param after null when it was deleted
+     * @param before null if the topic is new
+     * @param after null if the topic was deleted
      */
     public record Change(
             @Nullable TopicConfig before, @Nullable TopicConfig after) {}
 
     /**
-     * Loads the table and adds the broker's own topics.
+     * Loads the table and adds the system topics.
      *
-     * @throws IOException when there are files and none can be read: topics are not forgotten silently
+     * @throws IOException if files exist but none is readable, so that topics are never lost silently
      */
     public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock) throws IOException {
         return open(path, settings, files, clock, TableQuota.UNLIMITED);
     }
 
-    /** The same with a limit on the table's growth. */
+    /** Loads the table with a limit on its growth. */
     public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock, TableQuota quota)
             throws IOException {
         TableFile file = new TableFile(path, TopicTable::decode, files);
@@ -129,12 +129,12 @@ public final class Topics {
             changed.put(SystemTopics.TEMPLATE, template);
         }
         for (TopicConfig topic : SystemTopics.of(settings)) {
-            // The settings may have been others when the table was written.
+            // The settings may have changed since the table was written.
             TopicConfig known = SystemTopics.isConfigured(topic.name(), settings) ? null : find(topic.name());
             boolean fits = known != null && known.writeQueues() >= topic.writeQueues();
             changed.put(topic.name(), fits ? known : topic);
         }
-        // What an earlier run had it for must not go on working, or begin to work again.
+        // A template from an earlier run must follow the current setting of automatic creation.
         changed.computeIfPresent(SystemTopics.TEMPLATE, (name, topic) -> inherited(topic, autoCreate));
         changed.values().removeIf(topic -> topic.equals(find(topic.name())));
         if (!changed.isEmpty()) {
@@ -143,12 +143,12 @@ public final class Topics {
     }
 
     /**
-     * Says whether a message to an unknown topic creates it, from now on.
+     * Sets whether a message to an unknown topic creates it.
      *
-     * @throws RequestFailed 1 when the template of such topics could not be stored; nothing has changed then
+     * @throws RequestFailed with code 1 if the template topic could not be stored; nothing has changed then
      */
     public void autoCreate(boolean on) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             TopicConfig known = find(SystemTopics.TEMPLATE);
             TopicConfig template = known == null && on
                     ? SystemTopics.topic(SystemTopics.TEMPLATE, settings.defaultQueues(), READ_WRITE)
@@ -168,17 +168,17 @@ public final class Topics {
         return topic.withPermission(inherits ? rest | Permission.INHERIT : rest);
     }
 
-    /** Is given the name of each topic that was changed, created or deleted, when that is on the disk. */
+    /** Adds a listener that receives the name of each created, changed or deleted topic once the change is on disk. */
     public void onChange(Consumer<String> listener) {
         listeners.add(listener);
     }
 
-    /** A topic; null when there is none of that name. */
+    /** Returns a topic, or null if it does not exist. */
     public @Nullable TopicConfig find(String topic) {
         return state.find(topic);
     }
 
-    /** How many queues of a topic take new messages, 1 or more; 0 when there is no such topic. */
+    /** The number of a topic's write queues, at least 1; 0 if the topic does not exist. */
     public int writeQueues(String topic) {
         TopicConfig known = find(topic);
         return known == null ? 0 : Math.max(1, known.writeQueues());
@@ -200,7 +200,7 @@ public final class Topics {
         return state.table();
     }
 
-    /** Names of the broker's own topics. */
+    /** The names of the system topics. */
     public Set<String> systemTopics() {
         Set<String> names = new TreeSet<>();
         SystemTopics.of(settings).forEach(topic -> names.add(topic.name()));
@@ -208,7 +208,7 @@ public final class Topics {
         return names;
     }
 
-    /** Whether it is one of the broker's own, which nobody may change or delete. */
+    /** Whether a topic is a system topic, which cannot be changed or deleted. */
     public boolean isSystem(String topic) {
         return SystemTopics.isSystem(topic)
                 || topic.equals(settings.cluster())
@@ -216,24 +216,24 @@ public final class Topics {
                 || topic.equals(settings.cluster() + "_REPLY_TOPIC");
     }
 
-    /** Whether a template creates topics at all; never blocks. */
+    /** Whether topics may be created from a template. Never blocks. */
     public boolean mayCreate(String template) {
         TopicConfig from = find(template.isEmpty() ? SystemTopics.TEMPLATE : template);
         return autoCreate && from != null && (from.permission() & Permission.INHERIT) != 0;
     }
 
-    /** Whether clients may not send to it. */
+    /** Whether clients may not send to a topic. */
     public boolean isForbidden(String topic) {
         return SystemTopics.isForbidden(topic);
     }
 
     /**
-     * Creates a topic for the first message to it. Source of the rules: the original's {@code TopicConfigManager}; but
-     * where automatic creation is off, it is off whatever template is named.
+     * Creates a topic for its first message. The rules are those of Apache RocketMQ's {@code TopicConfigManager},
+     * except that no template works while automatic creation is off.
      *
-     * @param template whose settings it gets
-     * @param queues at most
-     * @throws RequestFailed 17 when it may not be created
+     * @param template the topic whose settings the new one inherits
+     * @param queues the maximum number of queues
+     * @throws RequestFailed with code 17 if the topic may not be created
      */
     public TopicConfig createForSend(String topic, String template, int queues) {
         return create(topic, () -> {
@@ -259,7 +259,7 @@ public final class Topics {
         });
     }
 
-    /** The topic of a group's retries or dead letters; created when it is not there, also where creation is off. */
+    /** Returns a group's retry or dead letter topic. Creates it if needed, even if automatic creation is off. */
     public TopicConfig createForRetry(String topic, int queues) {
         if (find(topic) == null) {
             createForRetries(Map.of(topic, queues));
@@ -268,13 +268,13 @@ public final class Topics {
     }
 
     /**
-     * Creates such topics in one write; those that are there stay as they are.
+     * Creates retry or dead letter topics in one write. Existing topics are not changed.
      *
-     * @param queues by name of the topic
-     * @throws RequestFailed 1 when they could not be stored; nothing has changed then
+     * @param queues the number of queues, by topic
+     * @throws RequestFailed with code 1 if they could not be stored; nothing has changed then
      */
     public void createForRetries(Map<String, Integer> queues) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             Map<String, TopicConfig> created = new TreeMap<>();
             queues.forEach((topic, count) -> {
                 if (find(topic) == null) {
@@ -282,14 +282,14 @@ public final class Topics {
                 }
             });
             ChangeLog log = changeLog;
-            String what = created.size() + " topics for retries";
+            String subject = created.size() + " topics for retries";
             if (created.isEmpty()) {
                 return;
             } else if (log == null || log.isWritable()) {
-                store(what, created);
+                store(subject, created);
             } else {
                 // Consumers send heartbeats to slaves too, and may reach one before the master.
-                store(what, created, () -> {
+                store(subject, created, () -> {
                     state.change(created, List.of());
                     log.changedLocally();
                 });
@@ -297,23 +297,25 @@ public final class Topics {
         }
     }
 
-    /** What a file says of a group was not checked; a topic of too many queues keeps name servers from taking any. */
+    /**
+     * A group loaded from a file was not validated, and one topic with too many queues makes name servers reject all.
+     */
     private static TopicConfig forRetries(String topic, int queues) {
         return SystemTopics.topic(topic, Math.max(1, Math.min(queues, MOST_QUEUES)), READ_WRITE);
     }
 
-    private interface Making {
-        TopicConfig make();
+    private interface TopicFactory {
+        TopicConfig create();
     }
 
-    private TopicConfig create(String topic, Making making) {
+    private TopicConfig create(String topic, TopicFactory factory) {
         TopicConfig known = find(topic);
         if (known != null) {
             return known;
         }
-        // Before the lock, which is held while the disk is written: whoever may not create it is not to wait for that.
-        TopicConfig created = making.make();
-        synchronized (writing) {
+        // Runs before the lock, which is held during disk writes, so that a rejected caller does not wait for them.
+        TopicConfig created = factory.create();
+        synchronized (writeLock) {
             TopicConfig meanwhile = find(topic);
             if (meanwhile != null) {
                 return meanwhile;
@@ -334,11 +336,12 @@ public final class Topics {
     }
 
     /**
-     * Creates topics or changes them, all or none.
+     * Creates or changes topics atomically.
      *
-     * @param wanted their attributes are changes, see {@link AttributeChanges}
-     * @return what has changed; a topic that was as wanted before has not
-     * @throws RequestFailed 29 naming what is wrong with one, 1 when it could not be stored; nothing has changed then
+     * @param wanted the topics, whose attributes are changes; see {@link AttributeChanges}
+     * @return the changes; a topic that already had the requested settings is omitted
+     * @throws RequestFailed with code 29 for an invalid topic, or 1 if the change could not be stored; nothing has
+     *     changed then
      */
     public List<Change> putAll(List<TopicConfig> wanted) {
         return putAll(wanted, changes -> {});
@@ -352,7 +355,7 @@ public final class Topics {
     public List<Change> putAll(List<TopicConfig> wanted, Consumer<List<Change>> approval) {
         wanted.forEach(this::check);
         List<Change> changes = new ArrayList<>();
-        synchronized (writing) {
+        synchronized (writeLock) {
             Map<String, TopicConfig> changed = new TreeMap<>();
             for (TopicConfig topic : wanted) {
                 TopicConfig before = changed.getOrDefault(topic.name(), find(topic.name()));
@@ -396,13 +399,13 @@ public final class Topics {
     }
 
     /**
-     * Marks topics as ordered, as name servers have it; names of topics that are not there mean nothing. Source: the original's
-     * {@code TopicConfigManager.updateOrderTopicConfig}, which since 5.x takes the mark from none.
+     * Marks topics as ordered, following the name servers. Unknown topics are ignored. Source: Apache RocketMQ's {@code
+     * TopicConfigManager.updateOrderTopicConfig}, which since 5.x never clears the mark.
      *
-     * @throws RequestFailed 1 when that could not be stored; nothing has changed then
+     * @throws RequestFailed with code 1 if the change could not be stored; nothing has changed then
      */
     public void order(Set<String> names) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             Map<String, TopicConfig> marked = new TreeMap<>();
             for (String name : names) {
                 TopicConfig topic = find(name);
@@ -428,7 +431,7 @@ public final class Topics {
         if (fault == null && isSystem(topic.name())) {
             fault = "The topic[" + Quoted.bounded(topic.name()) + "] is conflict with system topic.";
         }
-        if (fault == null && !(isPossible(topic.readQueues()) && isPossible(topic.writeQueues()))) {
+        if (fault == null && !(isValidQueueCount(topic.readQueues()) && isValidQueueCount(topic.writeQueues()))) {
             fault = "topic[" + topic.name() + "] has " + topic.readQueues() + " read and " + topic.writeQueues()
                     + " write queues; 0 to " + MOST_QUEUES + " are possible";
         }
@@ -445,18 +448,18 @@ public final class Topics {
         }
     }
 
-    private static boolean isPossible(int queues) {
+    private static boolean isValidQueueCount(int queues) {
         return queues >= 0 && queues <= MOST_QUEUES;
     }
 
     /**
      * Deletes a topic.
      *
-     * @return as it was; null when there is none
-     * @throws RequestFailed 1 when that could not be stored; it is still there then
+     * @return the deleted topic; null if it did not exist
+     * @throws RequestFailed with code 1 if the deletion could not be stored; the topic still exists then
      */
     public @Nullable TopicConfig delete(String topic) {
-        synchronized (writing) {
+        synchronized (writeLock) {
             TopicConfig before = find(topic);
             // Slaves must also delete the queues of a topic that is no longer in the table.
             if (before != null || changeLog != null) {
@@ -496,16 +499,16 @@ public final class Topics {
         listeners.forEach(listener -> listener.accept(topic));
     }
 
-    private void store(String what, Map<String, TopicConfig> changed) {
-        store(what, changed, () -> write(changed, List.of()));
+    private void store(String subject, Map<String, TopicConfig> changed) {
+        store(subject, changed, () -> write(changed, List.of()));
     }
 
-    private void store(String what, Map<String, TopicConfig> changed, TableFile.Writing writing) {
+    private void store(String subject, Map<String, TopicConfig> changed, TableFile.Writing writing) {
         List<String> added =
                 changed.keySet().stream().filter(name -> find(name) == null).toList();
         int size = all().size();
-        quota.check(what, "topics", size, state.weight(), added);
-        TableFile.change(what, "topics", size, size + added.size(), writing);
+        quota.check(subject, "topics", size, state.weight(), added);
+        TableFile.change(subject, "topics", size, size + added.size(), writing);
     }
 
     private void write(Map<String, TopicConfig> changed, List<String> deleted) throws IOException {

@@ -1,4 +1,4 @@
-/** The topics of the broker, kept in the original's {@code topics.json}. */
+/** The topics of the broker, kept in Apache RocketMQ's {@code topics.json}. */
 @NullMarked
 package io.pharos.broker.topic;
 

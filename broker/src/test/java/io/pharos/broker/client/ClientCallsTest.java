@@ -27,7 +27,7 @@ class ClientCallsTest {
             0);
 
     @Test
-    void aMemberIsToldOverItsConnection() {
+    void memberIsNotifiedOverItsConnection() {
         calls.tell(member, "g");
 
         assertThat(connection.received).containsExactly(new NotifyConsumerIdsChanged("g"));
@@ -35,7 +35,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void anyAnswerIsASignOfLifeAndTheEndOfTheConnectionIsNone() {
+    void anyResponseCompletesAProbeAndAClosedConnectionFailsIt() {
         CompletionStage<?> first = calls.ask(connection);
         CompletionStage<?> second = calls.ask(connection);
         assertThat(connection.received).hasOnlyElementsOfType(GetConsumerRunningInfo.class);
@@ -50,7 +50,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void whatHappensToMembersIsCountedByCauseAndWrittenInABoundedNumberOfLines() {
+    void membershipEventsAreCountedByCauseAndLoggedWithALimit() {
         try (LogLines lines = new LogLines(ClientCalls.class.getName())) {
             calls.joined("g", member);
             calls.duplicate("c1", connection, new FakeConnection(2, clock), "both suffer");

@@ -39,9 +39,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** The requests of clients, through a dispatcher. What waits for the disk waits for the test. */
+/** Tests client requests through a dispatcher. Work that would block on disk I/O waits until the test runs it. */
 class ClientHandlersTest {
-    private final Set<String> there = new TreeSet<>(Set.of("g"));
+    private final Set<String> existing = new TreeSet<>(Set.of("g"));
     private final List<Runnable> admin = new ArrayList<>();
     private ClientWorld world = new ClientWorld();
     private StuckQueues stuck = stuck();
@@ -59,7 +59,7 @@ class ClientHandlersTest {
         return new Dispatcher(table.build(), new LogLimiter(world.clock, "requests", Duration.ofSeconds(10), 20));
     }
 
-    /** Starts anew where some clients are refused. */
+    /** Restarts with settings that reject some clients. */
     private void refuse(boolean duplicates, boolean differences) {
         ClientSettings usual = ClientSettings.DEFAULT;
         world = new ClientWorld(new ClientSettings(
@@ -76,17 +76,17 @@ class ClientHandlersTest {
         dispatcher = dispatcher();
     }
 
-    /** Groups whose name begins with {@code x} are none, and with {@code -} may not be created. */
+    /** Group names that start with {@code x} are invalid; those that start with {@code -} may not be created. */
     private final class Groups implements HeartbeatGroups {
         @Override
         public CompletionStage<?> create(Collection<Membership> consumers, String peer) {
             List<String> missing = consumers.stream()
                     .map(Membership::group)
-                    .filter(group -> !there.contains(group))
+                    .filter(group -> !existing.contains(group))
                     .toList();
             return missing.isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.runAsync(() -> there.addAll(missing), admin::add);
+                    : CompletableFuture.runAsync(() -> existing.addAll(missing), admin::add);
         }
 
         @Override
@@ -98,17 +98,17 @@ class ClientHandlersTest {
         }
     }
 
-    private CompletableFuture<Reply> ask(FakeConnection from, Request request) {
-        from.hear();
+    private CompletableFuture<Reply> dispatch(FakeConnection from, Request request) {
+        from.markRead();
         return dispatcher
                 .dispatch(from, Command.request(request.spec().code(), 1, request.toExt(), request.body()))
                 .toCompletableFuture();
     }
 
-    private Reply answer(FakeConnection from, Request request) {
-        CompletableFuture<Reply> answer = ask(from, request);
+    private Reply call(FakeConnection from, Request request) {
+        CompletableFuture<Reply> response = dispatch(from, request);
         runAdmin();
-        return got(answer);
+        return completed(response);
     }
 
     private void runAdmin() {
@@ -117,9 +117,9 @@ class ClientHandlersTest {
         waiting.forEach(Runnable::run);
     }
 
-    private static Reply got(CompletableFuture<Reply> answer) {
-        assertThat(answer).isCompleted();
-        return answer.join();
+    private static Reply completed(CompletableFuture<Reply> response) {
+        assertThat(response).isCompleted();
+        return response.join();
     }
 
     private static HeartBeat beat(String clientId, int fingerprint, boolean isShort, String... groups) {
@@ -132,258 +132,257 @@ class ClientHandlersTest {
         return HeartBeat.of(new HeartBeatBody(clientId, new TreeSet<>(Set.of("p")), memberships, fingerprint, isShort));
     }
 
-    private static String change(Reply answer) {
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
-        assertThat(answer.ext().get("IS_SUPPORT_HEART_BEAT_V2")).isEqualTo("true");
-        return String.valueOf(answer.ext().get("IS_SUB_CHANGE"));
+    private static String change(Reply response) {
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
+        assertThat(response.ext().get("IS_SUPPORT_HEART_BEAT_V2")).isEqualTo("true");
+        return String.valueOf(response.ext().get("IS_SUB_CHANGE"));
     }
 
     @Test
-    void bothVersionsOfHeartbeatsAreAnsweredAsTheirClientsExpect() {
+    void bothHeartbeatVersionsGetTheResponsesThatClientsExpect() {
         FakeConnection connection = world.connect();
-        assertThat(change(answer(connection, beat("a", 0, false, "g")))).isEqualTo("true");
-        assertThat(change(answer(connection, beat("a", 7, true, "g")))).isEqualTo("true");
-        assertThat(change(answer(connection, beat("a", 7, false, "g")))).isEqualTo("false");
-        assertThat(change(answer(connection, beat("a", 7, true, "g")))).isEqualTo("false");
+        assertThat(change(call(connection, beat("a", 0, false, "g")))).isEqualTo("true");
+        assertThat(change(call(connection, beat("a", 7, true, "g")))).isEqualTo("true");
+        assertThat(change(call(connection, beat("a", 7, false, "g")))).isEqualTo("false");
+        assertThat(change(call(connection, beat("a", 7, true, "g")))).isEqualTo("false");
     }
 
     @Test
-    void whoComesOverANewConnectionAndLeavesHisSubscriptionsOutHasThoseOfBefore() {
+    void shortHeartbeatOnANewConnectionGetsThePreviousSubscriptions() {
         FakeConnection old = world.connect();
-        FakeConnection young = world.connect();
-        answer(old, beat("a", 7, false, "g"));
+        FakeConnection newer = world.connect();
+        call(old, beat("a", 7, false, "g"));
         world.close(old);
 
         for (int i = 0; i < 2; i++) {
-            assertThat(change(answer(young, beat("a", 7, true, "g"))))
-                    .as("they may have a newer version, until he says them")
+            assertThat(change(call(newer, beat("a", 7, true, "g"))))
+                    .as("they may have a newer version, until the client sends them")
                     .isEqualTo("true");
-            assertThat(world.memberOn(young, "g").complete()).isTrue();
-            assertThat(world.memberOn(young, "g").subscribed("t").known()).isTrue();
+            assertThat(world.memberOn(newer, "g").complete()).isTrue();
+            assertThat(world.memberOn(newer, "g").subscribed("t").known()).isTrue();
         }
-        assertThat(change(answer(young, beat("a", 7, false, "g")))).isEqualTo("false");
-        assertThat(change(answer(young, beat("a", 7, true, "g")))).isEqualTo("false");
-        assertThat(change(answer(young, beat("a", 8, true, "g"))))
+        assertThat(change(call(newer, beat("a", 7, false, "g")))).isEqualTo("false");
+        assertThat(change(call(newer, beat("a", 7, true, "g")))).isEqualTo("false");
+        assertThat(change(call(newer, beat("a", 8, true, "g"))))
                 .as("they have changed")
                 .isEqualTo("true");
     }
 
     @Test
-    void whoIsKnownOnHisConnectionDoesNotGetTheSubscriptionsOfAnotherWithHisId() {
+    void knownClientDoesNotGetTheSubscriptionsOfAnotherWithItsId() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
-        answer(second, beat("a", 0, false));
-        answer(first, beat("a", 7, false, "g"));
+        call(second, beat("a", 0, false));
+        call(first, beat("a", 7, false, "g"));
 
-        assertThat(change(answer(second, beat("a", 7, true, "g")))).isEqualTo("true");
+        assertThat(change(call(second, beat("a", 7, true, "g")))).isEqualTo("true");
 
         assertThat(world.memberOn(second, "g").complete()).isFalse();
     }
 
     @Test
-    void aClientIsThereBeforeItsNewGroupIsOnTheDiskAndIsAnsweredAfterwards() {
+    void clientIsRegisteredBeforeItsNewGroupIsPersistedButRespondedToAfter() {
         FakeConnection connection = world.connect();
 
-        CompletableFuture<Reply> answer = ask(connection, beat("a", 0, false, "new"));
+        CompletableFuture<Reply> response = dispatch(connection, beat("a", 0, false, "new"));
         assertThat(world.ids("new")).containsExactly("a");
-        assertThat(answer).isNotDone();
-        assertThat(answer(connection, new UnregisterClient("a", null, "new")).code())
+        assertThat(response).isNotDone();
+        assertThat(call(connection, new UnregisterClient("a", null, "new")).code())
                 .isZero();
 
-        assertThat(answer).isCompleted();
-        assertThat(there).contains("new");
-        assertThat(world.ids("new")).as("what it said last holds").isEmpty();
+        assertThat(response).isCompleted();
+        assertThat(existing).contains("new");
+        assertThat(world.ids("new")).as("its last request wins").isEmpty();
     }
 
     @Test
     void forbiddenGroupsAreSkippedAndIllegalNamesReported() {
         FakeConnection connection = world.connect();
-        assertThat(answer(connection, beat("a", 0, false, "g", "-closed")).code())
-                .isZero();
+        assertThat(call(connection, beat("a", 0, false, "g", "-closed")).code()).isZero();
         assertThat(world.clients.groups()).containsOnlyKeys("g");
 
-        Reply partial = answer(connection, beat("a", 0, false, "g", "x/.."));
+        Reply partial = call(connection, beat("a", 0, false, "g", "x/.."));
         assertThat(partial.code()).isZero();
         assertThat(partial.remark()).contains("x/..");
         assertThat(world.clients.groups()).containsOnlyKeys("g");
     }
 
     @Test
-    void whereAllMustSubscribeAlikeWhoDiffersIsRefusedAndGetsNothing() {
+    void differingSubscriptionIsRejectedIfIdenticalOnesAreRequired() {
         refuse(false, true);
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         Membership other = ClientWorld.member("g", Subscription.toTags("t", "b", 1));
         TreeMap<String, Membership> groups = new TreeMap<>(Map.of(other.group(), other));
-        assertThat(answer(first, beat("a", 0, false, "g")).code()).isZero();
+        assertThat(call(first, beat("a", 0, false, "g")).code()).isZero();
 
-        Reply refused = answer(second, HeartBeat.of(new HeartBeatBody("b", new TreeSet<>(), groups, 0, false)));
+        Reply refused = call(second, HeartBeat.of(new HeartBeatBody("b", new TreeSet<>(), groups, 0, false)));
 
         assertThat(refused.code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
         assertThat(refused.remark())
                 .contains("group[g]", "topic[t] as [b] against [a]", "all members of a group must subscribe alike");
         assertThat(world.ids("g")).containsExactly("a");
         FakeConnection producing = world.connect();
-        answer(producing, beat("c", 0, false));
+        call(producing, beat("c", 0, false));
         for (int i = 0; i < 5; i++) {
-            answer(first, beat("a", 0, false, "g"));
-            answer(producing, HeartBeat.of(new HeartBeatBody("c", new TreeSet<>(Set.of("p")), groups, 0, false)));
-            world.pass(Duration.ofSeconds(30));
+            call(first, beat("a", 0, false, "g"));
+            call(producing, HeartBeat.of(new HeartBeatBody("c", new TreeSet<>(Set.of("p")), groups, 0, false)));
+            world.advance(Duration.ofSeconds(30));
         }
         assertThat(producing.isOpen()).as("it produces still").isTrue();
         groups.put("k", ClientWorld.member("k", Subscription.toTags("t", "b", 1)));
-        assertThat(answer(producing, HeartBeat.of(new HeartBeatBody("c", new TreeSet<>(), groups, 0, false)))
+        assertThat(call(producing, HeartBeat.of(new HeartBeatBody("c", new TreeSet<>(), groups, 0, false)))
                         .remark())
                 .contains("group[g]");
         assertThat(world.ids("k")).as("its other group").containsExactly("c");
         groups.remove("k");
-        assertThat(answer(first, HeartBeat.of(new HeartBeatBody("a", new TreeSet<>(), groups, 0, false)))
+        assertThat(call(first, HeartBeat.of(new HeartBeatBody("a", new TreeSet<>(), groups, 0, false)))
                         .code())
-                .as("whoever is alone may change its mind")
+                .as("a sole member may change its subscription")
                 .isZero();
     }
 
     @Test
-    void whereIdsAreNotSharedTheSecondClientIsRefusedWhileTheFirstLives() {
+    void duplicateIdIsRejectedWhileTheFirstClientIsAlive() {
         refuse(true, false);
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
-        answer(first, beat("a", 0, false, "g"));
-        assertThat(answer(first, beat("a", 0, false, "g")).code()).isZero();
+        call(first, beat("a", 0, false, "g"));
+        assertThat(call(first, beat("a", 0, false, "g")).code()).isZero();
 
-        CompletableFuture<Reply> answer = ask(second, beat("a", 0, false, "g"));
-        assertThat(answer).isNotDone();
+        CompletableFuture<Reply> response = dispatch(second, beat("a", 0, false, "g"));
+        assertThat(response).isNotDone();
         first.calls.get(0).complete(Command.response(1, Reply.failed(1, "not in this consumer")));
-        assertThat(got(answer).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
-        assertThat(got(answer).remark()).contains("client id [a] is in use by " + first.peer(), "instanceName");
+        assertThat(completed(response).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
+        assertThat(completed(response).remark()).contains("client id [a] is in use by " + first.peer(), "instanceName");
         assertThat(world.clients.member("g", second.id())).isNull();
         MessageQueue queue = new MessageQueue("t", "b", 0);
         assertThat(lock(first, "a")).containsExactly(queue);
         for (boolean unlock : new boolean[] {false, true}) {
-            Reply refused = answer(second, new LockQueues(unlock, "g", "a", new TreeSet<>(Set.of(queue)), false));
+            Reply refused = call(second, new LockQueues(unlock, "g", "a", new TreeSet<>(Set.of(queue)), false));
             assertThat(refused.remark()).contains("client id [a] is in use by " + first.peer());
         }
         world.close(second);
         assertThat(lock(world.connect(), "b")).as("the first one's locks stay").isEmpty();
 
         second = world.connect();
-        CompletableFuture<Reply> again = ask(second, beat("a", 0, false, "g"));
+        CompletableFuture<Reply> again = dispatch(second, beat("a", 0, false, "g"));
         first.calls.get(1).completeExceptionally(new TimeoutException());
-        assertThat(got(again).code()).isZero();
+        assertThat(completed(again).code()).isZero();
         assertThat(world.clients.member("g", second.id())).isNotNull();
-        assertThat(lock(second, "a")).as("it was let in").hasSize(1);
+        assertThat(lock(second, "a")).as("it was admitted").hasSize(1);
     }
 
     @Test
-    void whereIdsAreNotSharedMembersOfBroadcastsMayHaveOneAllTheSame() {
+    void broadcastMembersMayShareAnIdEvenIfDuplicatesAreRefused() {
         refuse(true, false);
         for (int i = 0; i < 2; i++) {
             TreeMap<String, Membership> groups = new TreeMap<>(Map.of("g", ClientWorld.broadcast("g")));
-            HeartBeatBody beat = new HeartBeatBody("a", new TreeSet<>(), groups, 0, false);
-            assertThat(answer(world.connect(), HeartBeat.of(beat)).code()).isZero();
+            HeartBeatBody heartbeat = new HeartBeatBody("a", new TreeSet<>(), groups, 0, false);
+            assertThat(call(world.connect(), HeartBeat.of(heartbeat)).code()).isZero();
         }
         assertThat(world.groupOf("g").members()).hasSize(2);
     }
 
     @Test
-    void whereIdsAreNotSharedAClientThatProducesAlreadyIsRefusedAsAConsumerOnly() {
+    void producerWithADuplicateIdIsRejectedOnlyAsAConsumer() {
         refuse(true, false);
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
-        answer(first, beat("a", 0, false, "g"));
-        assertThat(answer(second, beat("a", 0, false)).code()).as("it produces").isZero();
+        call(first, beat("a", 0, false, "g"));
+        assertThat(call(second, beat("a", 0, false)).code()).as("it produces").isZero();
 
         for (int i = 0; i < 5; i++) {
-            CompletableFuture<Reply> answer = ask(second, beat("a", 0, false, "g"));
-            first.answer(Command.response(1, Reply.failed(1, "not in this consumer")));
-            assertThat(got(answer).remark()).contains("client id [a] is in use by " + first.peer());
-            answer(first, beat("a", 0, false, "g"));
-            world.pass(Duration.ofSeconds(30));
+            CompletableFuture<Reply> response = dispatch(second, beat("a", 0, false, "g"));
+            first.respond(Command.response(1, Reply.failed(1, "not in this consumer")));
+            assertThat(completed(response).remark()).contains("client id [a] is in use by " + first.peer());
+            call(first, beat("a", 0, false, "g"));
+            world.advance(Duration.ofSeconds(30));
         }
 
         assertThat(world.clients.member("g", second.id())).isNull();
-        assertThat(answer(second, new LockQueues(true, "g", "a", new TreeSet<>(), false))
+        assertThat(call(second, new LockQueues(true, "g", "a", new TreeSet<>(), false))
                         .remark())
                 .contains("client id [a] is in use by " + first.peer());
         assertThat(second.isOpen()).as("it produces still").isTrue();
         assertThat(world.clients.producers().of("p")).hasSize(2);
         world.close(first);
-        assertThat(answer(second, beat("a", 0, false, "g")).code()).isZero();
-        assertThat(lock(second, "a")).as("it was let in").hasSize(1);
+        assertThat(call(second, beat("a", 0, false, "g")).code()).isZero();
+        assertThat(lock(second, "a")).as("it was admitted").hasSize(1);
     }
 
     @Test
-    void whereIdsAreNotSharedWhoWasSilentIsNoMemberAgainWhenAnotherHasHisId() {
+    void evictedClientIsNotRestoredIfAnotherHasItsId() {
         refuse(true, false);
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
-        answer(first, beat("a", 0, false, "g"));
-        world.pass(Duration.ofSeconds(1));
-        world.answer(first);
-        world.pass(Duration.ofSeconds(11));
-        assertThat(answer(second, beat("a", 0, false, "g")).code()).isZero();
+        call(first, beat("a", 0, false, "g"));
+        world.advance(Duration.ofSeconds(1));
+        world.respond(first);
+        world.advance(Duration.ofSeconds(11));
+        assertThat(call(second, beat("a", 0, false, "g")).code()).isZero();
 
-        first.hear();
-        world.pass(Duration.ofSeconds(1));
+        first.markRead();
+        world.advance(Duration.ofSeconds(1));
 
         assertThat(world.clients.member("g", first.id())).isNull();
-        CompletableFuture<Reply> answer = ask(first, beat("a", 0, false, "g"));
-        second.answer(Command.response(1, Reply.failed(1, "not in this consumer")));
-        assertThat(got(answer).remark()).contains("client id [a] is in use by " + second.peer());
+        CompletableFuture<Reply> response = dispatch(first, beat("a", 0, false, "g"));
+        second.respond(Command.response(1, Reply.failed(1, "not in this consumer")));
+        assertThat(completed(response).remark()).contains("client id [a] is in use by " + second.peer());
     }
 
     @Test
-    void whereIdsAreNotSharedOneOfTwoThatCameInAllTheSameLeavesWhenBothAreSeenToLive() {
+    void oneOfTwoAdmittedDuplicatesIsEvictedOnceBothAreSeenAlive() {
         refuse(true, false);
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
-        answer(first, beat("a", 0, false, "g"));
-        CompletableFuture<Reply> slow = ask(second, beat("a", 0, false, "g"));
+        call(first, beat("a", 0, false, "g"));
+        CompletableFuture<Reply> slow = dispatch(second, beat("a", 0, false, "g"));
         first.fail(new TimeoutException());
-        assertThat(got(slow).code()).isZero();
+        assertThat(completed(slow).code()).isZero();
 
         for (int i = 0; i < 2; i++) {
-            world.pass(Duration.ofSeconds(1));
-            first.hear();
+            world.advance(Duration.ofSeconds(1));
+            first.markRead();
         }
-        world.pass(Duration.ofSeconds(1));
+        world.advance(Duration.ofSeconds(1));
 
-        assertThat(world.happened).contains("duplicate a 1 2");
+        assertThat(world.events).contains("duplicate a 1 2");
         assertThat(world.clients.member("g", first.id())).isNull();
         assertThat(world.clients.member("g", second.id())).isNotNull();
-        CompletableFuture<Reply> answer = ask(first, beat("a", 0, false, "g"));
-        second.answer(Command.response(1, Reply.failed(1, "not in this consumer")));
-        assertThat(got(answer).remark()).contains("client id [a] is in use by " + second.peer());
+        CompletableFuture<Reply> response = dispatch(first, beat("a", 0, false, "g"));
+        second.respond(Command.response(1, Reply.failed(1, "not in this consumer")));
+        assertThat(completed(response).remark()).contains("client id [a] is in use by " + second.peer());
     }
 
     @Test
-    void membersAreListedEachOnceAndNobodyIsAnError() {
+    void memberListHasEachIdOnceAndAnEmptyGroupIsAnError() {
         FakeConnection connection = world.connect();
-        answer(connection, beat("b", 0, false, "g"));
-        answer(world.connect(), beat("a", 0, false, "g"));
-        answer(world.connect(), beat("a", 0, false, "g"));
+        call(connection, beat("b", 0, false, "g"));
+        call(world.connect(), beat("a", 0, false, "g"));
+        call(world.connect(), beat("a", 0, false, "g"));
 
-        Reply members = answer(connection, new GetConsumerListByGroup("g"));
+        Reply members = call(connection, new GetConsumerListByGroup("g"));
         assertThat(GetConsumerListByGroup.Answer.decode(members.body()).clientIds())
                 .containsExactly("a", "b");
         assertThat(members.body().remaining()).as("it can be read again").isPositive();
-        Reply nobody = answer(connection, new GetConsumerListByGroup("h"));
-        assertThat(nobody.code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
-        assertThat(nobody.remark()).isEqualTo("no consumer for this group, h");
+        Reply noMembers = call(connection, new GetConsumerListByGroup("h"));
+        assertThat(noMembers.code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
+        assertThat(noMembers.remark()).isEqualTo("no consumer for this group, h");
     }
 
     @Test
-    void administratorsSeeWhoIsThereAndWhatIsWrong() {
+    void adminQueriesShowConnectionsAndFindings() {
         FakeConnection connection = world.connect();
         FakeConnection other = world.connect();
-        answer(connection, beat("a", 0, false, "g"));
+        call(connection, beat("a", 0, false, "g"));
         HeartBeatBody different = new HeartBeatBody(
                 "b",
                 new TreeSet<>(),
                 new TreeMap<>(Map.of("g", ClientWorld.member("g", Subscription.toTags("t", "b", 2)))),
                 0,
                 false);
-        answer(other, HeartBeat.of(different));
+        call(other, HeartBeat.of(different));
         for (int i = 0; i < 5; i++) {
             stuck.look();
             world.clock.advance(stuck.period());
@@ -391,77 +390,77 @@ class ClientHandlersTest {
         stuck.look();
 
         ConsumerConnections seen = ConsumerConnections.decode(
-                answer(connection, new GetConsumerConnectionList("g")).body());
+                call(connection, new GetConsumerConnectionList("g")).body());
         assertThat(seen.connections()).extracting("clientId").containsExactly("a", "b");
         assertThat(seen.subscriptions().get("t")).isEqualTo(Subscription.toTags("t", "b", 2));
         assertThat(seen.findings()).hasSize(2);
         assertThat(seen.findings().get(1)).startsWith("queue[0] of topic[t] was not pulled for 75 s");
-        assertThat(answer(connection, new GetConsumerConnectionList("h")).code())
+        assertThat(call(connection, new GetConsumerConnectionList("h")).code())
                 .isEqualTo(ResponseCode.CONSUMER_NOT_ONLINE);
 
-        assertThat(text(answer(connection, new GetProducerConnectionList("p")))).contains("\"clientId\":\"a\"");
-        assertThat(answer(connection, new GetProducerConnectionList("q")).remark())
+        assertThat(text(call(connection, new GetProducerConnectionList("p")))).contains("\"clientId\":\"a\"");
+        assertThat(call(connection, new GetProducerConnectionList("q")).remark())
                 .isEqualTo("the producer group[q] not exist");
-        assertThat(text(answer(connection, new GetAllProducerInfo()))).contains(connection.peer());
-        assertThat(text(answer(connection, new QuerySubscriptionByConsumer("g", "t"))))
+        assertThat(text(call(connection, new GetAllProducerInfo()))).contains(connection.peer());
+        assertThat(text(call(connection, new QuerySubscriptionByConsumer("g", "t"))))
                 .contains("\"subString\":\"b\"");
     }
 
-    private static String text(Reply answer) {
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
-        return StandardCharsets.UTF_8.decode(answer.body().duplicate()).toString();
+    private static String text(Reply response) {
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
+        return StandardCharsets.UTF_8.decode(response.body().duplicate()).toString();
     }
 
     @Test
-    void locksAreAnsweredWithWhatIsOnesOwn() {
+    void lockResponseListsTheGrantedQueues() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         MessageQueue queue = new MessageQueue("t", "b", 0);
         MessageQueue free = new MessageQueue("t", "b", 1);
-        answer(first, new LockQueues(false, "g", "a", new TreeSet<>(Set.of(queue)), false));
+        call(first, new LockQueues(false, "g", "a", new TreeSet<>(Set.of(queue)), false));
 
-        LockQueues wish = new LockQueues(false, "g", "b", new TreeSet<>(Set.of(queue, free)), false);
-        assertThat(LockQueues.Answer.decode(answer(second, wish).body()).locked())
+        LockQueues request = new LockQueues(false, "g", "b", new TreeSet<>(Set.of(queue, free)), false);
+        assertThat(LockQueues.Answer.decode(call(second, request).body()).locked())
                 .containsExactly(free);
         LockQueues unlock = new LockQueues(true, "g", "a", new TreeSet<>(Set.of(queue)), false);
-        assertThat(answer(first, unlock).code()).isZero();
-        assertThat(LockQueues.Answer.decode(answer(second, wish).body()).locked())
+        assertThat(call(first, unlock).code()).isZero();
+        assertThat(LockQueues.Answer.decode(call(second, request).body()).locked())
                 .containsExactly(queue, free);
     }
 
     @Test
-    void whoHasSaidFarewellLocksNothingMore() {
+    void unregisteredClientCannotLock() {
         FakeConnection leaving = world.connect();
         FakeConnection staying = world.connect();
-        answer(leaving, beat("a", 0, false, "g", "other"));
-        answer(staying, beat("b", 0, false, "g"));
+        call(leaving, beat("a", 0, false, "g", "other"));
+        call(staying, beat("b", 0, false, "g"));
         assertThat(lock(leaving, "a")).hasSize(1);
-        answer(leaving, new UnregisterClient("a", null, "g"));
+        call(leaving, new UnregisterClient("a", null, "g"));
 
         assertThat(lock(leaving, "a"))
-                .as("sent before the farewell, or by a thread that goes on")
+                .as("sent before the unregistration, or by a thread that still runs")
                 .isEmpty();
         assertThat(lock(staying, "b")).hasSize(1);
-        answer(staying, new UnregisterClient("b", null, "g"));
+        call(staying, new UnregisterClient("b", null, "g"));
 
-        answer(leaving, beat("a", 0, false, "g", "other"));
+        call(leaving, beat("a", 0, false, "g", "other"));
         assertThat(lock(leaving, "a")).as("it is back").hasSize(1);
     }
 
     private Set<MessageQueue> lock(FakeConnection connection, String clientId) {
-        LockQueues wish =
+        LockQueues request =
                 new LockQueues(false, "g", clientId, new TreeSet<>(Set.of(new MessageQueue("t", "b", 0))), false);
-        return LockQueues.Answer.decode(answer(connection, wish).body()).locked();
+        return LockQueues.Answer.decode(call(connection, request).body()).locked();
     }
 
     @Test
     void disabledSqlFiltersAreRefused() {
         Subscription tags = Subscription.toTags("t", "a", 1);
         Subscription sql = new Subscription("t", "a > 1", new TreeSet<>(), List.of(), 1, "SQL92", false);
-        assertThat(answer(world.connect(), new CheckClientConfig("a", "g", null, tags))
+        assertThat(call(world.connect(), new CheckClientConfig("a", "g", null, tags))
                         .code())
                 .isZero();
-        Reply refused = answer(world.connect(), new CheckClientConfig("a", "g", null, sql));
+        Reply refused = call(world.connect(), new CheckClientConfig("a", "g", null, sql));
         assertThat(refused.code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
         assertThat(refused.remark())
                 .isEqualTo(

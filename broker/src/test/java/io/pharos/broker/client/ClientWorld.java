@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A registry with clients whose connections, answers and time a test commands. All runs on the test's thread. */
+/** A registry whose connections, probe responses and time a test controls. Everything runs on the test's thread. */
 final class ClientWorld implements ClientEvents {
     static final Command HEARTBEAT = Command.request(34, 1, ExtFields.EMPTY, Command.NO_BODY);
 
@@ -33,14 +33,14 @@ final class ClientWorld implements ClientEvents {
     final QueueLocks locks;
     final Clients clients;
 
-    /** What happened to members, one line each. */
-    final List<String> happened = new ArrayList<>();
+    /** The membership events, one line each. */
+    final List<String> events = new ArrayList<>();
 
-    /** When each connection was told, in milliseconds. */
-    final Map<Long, List<Long>> told = new HashMap<>();
+    /** When each connection was notified, in milliseconds. */
+    final Map<Long, List<Long>> notified = new HashMap<>();
 
-    /** Connections that wait for a test's answer. */
-    final Map<Long, CompletableFuture<Object>> asked = new HashMap<>();
+    /** The probes that wait for the test's response, by connection. */
+    final Map<Long, CompletableFuture<Object>> probes = new HashMap<>();
 
     private long connections;
 
@@ -67,14 +67,14 @@ final class ClientWorld implements ClientEvents {
         return new FakeConnection(++connections, clock);
     }
 
-    /** A client that is in one group and subscribes to the topic {@code t}; gives whether it should say more. */
+    /** Sends a heartbeat for one group and the topic {@code t}. Returns whether the full subscriptions are needed. */
     boolean beat(FakeConnection connection, String clientId, String group) {
         return beat(connection, clientId, 0, false, member(group, Subscription.toTags("t", "*", 1)));
     }
 
     boolean beat(
             FakeConnection connection, String clientId, int fingerprint, boolean isShort, Membership... memberships) {
-        connection.hear();
+        connection.markRead();
         SortedMap<String, Membership> groups = new TreeMap<>();
         for (Membership membership : memberships) {
             groups.put(membership.group(), membership);
@@ -107,16 +107,16 @@ final class ClientWorld implements ClientEvents {
         clients.closed(connection);
     }
 
-    /** The client answers what it was asked, if it was. */
-    void answer(FakeConnection connection) {
-        CompletableFuture<Object> question = asked.remove(connection.id());
-        if (question != null) {
-            connection.hear();
-            question.complete("anything");
+    /** Responds to the client's pending probe, if there is one. */
+    void respond(FakeConnection connection) {
+        CompletableFuture<Object> probe = probes.remove(connection.id());
+        if (probe != null) {
+            connection.markRead();
+            probe.complete("anything");
         }
     }
 
-    void pass(Duration time) {
+    void advance(Duration time) {
         scheduler.advance(time);
     }
 
@@ -125,7 +125,7 @@ final class ClientWorld implements ClientEvents {
         return members == null ? Set.of() : members.clientIds();
     }
 
-    /** The member of a group on a connection, which must be there. */
+    /** The member of a group on a connection, which must exist. */
     Member memberOn(FakeConnection connection, String group) {
         return Objects.requireNonNull(clients.member(group, connection.id()), "no member");
     }
@@ -136,47 +136,48 @@ final class ClientWorld implements ClientEvents {
     }
 
     int lock(FakeConnection connection, String clientId, String group, int... queues) {
-        TreeSet<MessageQueue> wish = new TreeSet<>();
+        TreeSet<MessageQueue> requested = new TreeSet<>();
         for (int queue : queues) {
-            wish.add(new MessageQueue("t", "b", queue));
+            requested.add(new MessageQueue("t", "b", queue));
         }
-        return locks.lock(new LockQueues(false, group, clientId, wish, false), connection)
+        return locks.lock(new LockQueues(false, group, clientId, requested, false), connection)
                 .size();
     }
 
-    int timesTold(FakeConnection connection) {
-        return told.getOrDefault(connection.id(), List.of()).size();
+    int timesNotified(FakeConnection connection) {
+        return notified.getOrDefault(connection.id(), List.of()).size();
     }
 
     @Override
     public void tell(Member member, String group) {
-        told.computeIfAbsent(member.connection().id(), id -> new ArrayList<>()).add(clock.monotonicNanos() / 1_000_000);
+        notified.computeIfAbsent(member.connection().id(), id -> new ArrayList<>())
+                .add(clock.monotonicNanos() / 1_000_000);
     }
 
     @Override
     public CompletionStage<?> ask(Connection connection) {
-        CompletableFuture<Object> question = new CompletableFuture<>();
-        asked.put(connection.id(), question);
-        return question;
+        CompletableFuture<Object> probe = new CompletableFuture<>();
+        probes.put(connection.id(), probe);
+        return probe;
     }
 
     @Override
     public void joined(String group, Member member) {
-        happened.add("joined " + group + " " + member.clientId());
+        events.add("joined " + group + " " + member.clientId());
     }
 
     @Override
-    public void left(String group, Member member, Leaving why) {
-        happened.add("left " + group + " " + member.clientId() + " " + why);
+    public void left(String group, Member member, Leaving reason) {
+        events.add("left " + group + " " + member.clientId() + " " + reason);
     }
 
     @Override
     public void differs(String group, Member member, Member before) {
-        happened.add("differs " + group + " " + member.clientId() + " " + before.clientId());
+        events.add("differs " + group + " " + member.clientId() + " " + before.clientId());
     }
 
     @Override
-    public void duplicate(String clientId, Connection there, Connection also, String consequence) {
-        happened.add("duplicate " + clientId + " " + there.id() + " " + also.id());
+    public void duplicate(String clientId, Connection existing, Connection duplicate, String consequence) {
+        events.add("duplicate " + clientId + " " + existing.id() + " " + duplicate.id());
     }
 }

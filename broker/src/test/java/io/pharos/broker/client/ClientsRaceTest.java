@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Heartbeats, ends, scans and answers at one instant: when all is quiet, who is connected is there, and nobody else. */
+/** Races heartbeats, disconnects, scans and probe responses. Afterwards exactly the connected clients are members. */
 class ClientsRaceTest {
     private static final int ROUNDS = 3_000;
     private static final int THREADS = 4;
@@ -39,7 +39,7 @@ class ClientsRaceTest {
         threads.shutdown();
     }
 
-    private static HeartBeatBody beat(String clientId, String... groups) {
+    private static HeartBeatBody heartbeatOf(String clientId, String... groups) {
         SortedMap<String, Membership> memberships = new TreeMap<>();
         for (String group : groups) {
             memberships.put(group, ClientWorld.member(group));
@@ -47,7 +47,7 @@ class ClientsRaceTest {
         return new HeartBeatBody(clientId, new TreeSet<>(), memberships, 0, false);
     }
 
-    /** Counts as a registry's listener would, and answers some questions on the spot. */
+    /** Counts joins and leaves, and responds to probes at once. */
     private static final class Counting implements ClientEvents {
         final Map<String, Integer> balance = new ConcurrentHashMap<>();
 
@@ -65,7 +65,7 @@ class ClientsRaceTest {
         }
 
         @Override
-        public void left(String group, Member member, Leaving why) {
+        public void left(String group, Member member, Leaving reason) {
             balance.merge(group + member.connection().id(), -1, Integer::sum);
         }
 
@@ -73,12 +73,12 @@ class ClientsRaceTest {
         public void differs(String group, Member member, Member before) {}
 
         @Override
-        public void duplicate(String clientId, Connection there, Connection also, String consequence) {}
+        public void duplicate(String clientId, Connection existing, Connection duplicate, String consequence) {}
     }
 
     @Test
     @Timeout(180)
-    void whoHasEndedIsNowhereAndWhoHasNotIsThere() throws Exception {
+    void exactlyTheConnectedClientsRemainMembers() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             play(round);
         }
@@ -94,8 +94,8 @@ class ClientsRaceTest {
         FakeConnection ending = new FakeConnection(1, clock);
         FakeConnection staying = new FakeConnection(2, clock);
         FakeConnection leaving = new FakeConnection(3, clock);
-        clients.heartbeat(beat("a", "g"), ending, HEARTBEAT);
-        clients.heartbeat(beat("c", "g", "h"), leaving, HEARTBEAT);
+        clients.heartbeat(heartbeatOf("a", "g"), ending, HEARTBEAT);
+        clients.heartbeat(heartbeatOf("c", "g", "h"), leaving, HEARTBEAT);
         scheduler.advance(Duration.ofMillis(9_900));
 
         CyclicBarrier start = new CyclicBarrier(THREADS);
@@ -105,11 +105,11 @@ class ClientsRaceTest {
             clients.closed(ending);
         }));
         all.add(run(start, () -> {
-            ending.hear();
-            clients.heartbeat(beat("a", "g", round % 2 == 0 ? "h" : "g"), ending, HEARTBEAT);
+            ending.markRead();
+            clients.heartbeat(heartbeatOf("a", "g", round % 2 == 0 ? "h" : "g"), ending, HEARTBEAT);
         }));
         all.add(run(start, () -> {
-            clients.heartbeat(beat("a", "g"), staying, HEARTBEAT);
+            clients.heartbeat(heartbeatOf("a", "g"), staying, HEARTBEAT);
             clients.unregister("c", null, "h", leaving);
         }));
         all.add(run(start, () -> scheduler.advance(Duration.ofSeconds(1))));

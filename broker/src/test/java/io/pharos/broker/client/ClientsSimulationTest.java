@@ -10,16 +10,16 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * Simulated clients over random schedules: they join and leave groups, freeze, are cut off, die, reconnect before their old
- * connection has ended, and this broker's process stops for a while. After each step the registry must be what a model says
- * that only adds and removes.
+ * Simulates clients with random schedules: they join and leave groups, freeze, lose their network, die, and reconnect
+ * before their old connection has closed; the broker's process also pauses. After each step the registry must match a
+ * simple model.
  */
 @Tag(Tags.SCALED)
 class ClientsSimulationTest {
     private static final int STEPS = 600;
 
     @Property(tries = 500, shrinking = ShrinkingMode.OFF)
-    void whoIsThereIsAMemberWhoIsGoneIsNotAndTheOthersKnow(
+    void membershipMatchesTheModelAndMembersAreNotified(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int clients) {
         SimulatedBroker broker = new SimulatedBroker(seed, clients, true);
         // A lone client may stay out of all groups for long.
@@ -30,11 +30,11 @@ class ClientsSimulationTest {
     }
 
     @Property(tries = 200, shrinking = ShrinkingMode.OFF)
-    void nobodyEverLeavesWhoIsOnlySlow(@ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int clients) {
+    void slowClientsAreNeverEvicted(@ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int clients) {
         SimulatedBroker broker = new SimulatedBroker(seed, clients, false);
         for (int step = 0; step < STEPS; step++) {
             broker.step();
-            assertThat(broker.silentLeaves()).isZero();
+            assertThat(broker.evictions()).isZero();
         }
     }
 }

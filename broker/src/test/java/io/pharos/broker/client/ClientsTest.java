@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Coming and going, and who is told of it. */
+/** Tests joins, leaves and rebalance notifications. */
 class ClientsTest {
     private static final Duration WINDOW = ClientSettings.DEFAULT.window();
 
@@ -27,7 +27,7 @@ class ClientsTest {
     }
 
     @Test
-    void aMemberLeavesOnceHoweverOftenItIsSaid() {
+    void memberLeavesOnceDespiteRepeatedEvents() {
         FakeConnection connection = world.connect();
         world.beat(connection, "a", "g");
 
@@ -36,13 +36,13 @@ class ClientsTest {
         world.close(connection);
         world.clients.closed(connection);
 
-        assertThat(world.happened).containsExactly("joined g a", "left g a UNREGISTERED");
+        assertThat(world.events).containsExactly("joined g a", "left g a UNREGISTERED");
         assertThat(world.clients.group("g")).isNull();
         assertThat(world.clients.size()).isZero();
     }
 
     @Test
-    void everyWayOutIsHeardOfByTheOthersAtOnce() {
+    void everyKindOfLeaveNotifiesTheOthersAtOnce() {
         FakeConnection witness = world.connect();
         world.beat(witness, "witness", "g");
         FakeConnection unregistering = world.connect();
@@ -51,50 +51,50 @@ class ClientsTest {
         world.beat(unregistering, "u", "g");
         world.beat(closing, "c", "g");
         world.beat(dropping, "d", "g");
-        List<Runnable> waysOut = List.of(
+        List<Runnable> leaves = List.of(
                 () -> world.clients.unregister("u", null, "g", unregistering),
                 () -> world.close(closing),
                 () -> world.beat(dropping, "d", "other"));
 
-        for (Runnable wayOut : waysOut) {
-            world.pass(WINDOW.multipliedBy(2));
-            int before = world.timesTold(witness);
-            wayOut.run();
-            assertThat(world.timesTold(witness)).isEqualTo(before + 1);
+        for (Runnable leave : leaves) {
+            world.advance(WINDOW.multipliedBy(2));
+            int before = world.timesNotified(witness);
+            leave.run();
+            assertThat(world.timesNotified(witness)).isEqualTo(before + 1);
         }
-        assertThat(world.happened).contains("left g u UNREGISTERED", "left g c DISCONNECTED", "left g d DROPPED");
+        assertThat(world.events).contains("left g u UNREGISTERED", "left g c DISCONNECTED", "left g d DROPPED");
         assertThat(world.ids("g")).containsExactly("witness");
     }
 
     @Test
-    void thatAMembersHeartbeatsStopIsHeardOfByTheOthersAtOnceThoughItsConnectionLives() {
+    void expiredHeartbeatNotifiesTheOthersAtOnceDespiteALiveConnection() {
         FakeConnection witness = world.connect();
         FakeConnection mute = world.connect();
         world.beat(witness, "witness", "g");
         world.beat(mute, "mute", "g");
         Duration beforeExpiry = ClientSettings.DEFAULT.expiry().minusSeconds(1);
         for (int second = 0; second < beforeExpiry.toSeconds(); second++) {
-            world.pass(Duration.ofSeconds(1));
+            world.advance(Duration.ofSeconds(1));
             world.beat(witness, "witness", "g");
-            mute.hear();
+            mute.markRead();
         }
-        int before = world.timesTold(witness);
+        int before = world.timesNotified(witness);
         assertThat(world.ids("g")).containsExactly("mute", "witness");
 
-        world.pass(Duration.ofSeconds(2));
+        world.advance(Duration.ofSeconds(2));
 
-        assertThat(world.happened).endsWith("left g mute EXPIRED");
-        assertThat(world.timesTold(witness)).isEqualTo(before + 1);
+        assertThat(world.events).endsWith("left g mute EXPIRED");
+        assertThat(world.timesNotified(witness)).isEqualTo(before + 1);
     }
 
     @Test
-    void producersLeaveByTheirFarewellAndWithTheirConnection() {
+    void producersLeaveByUnregisteringOrDisconnecting() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         for (FakeConnection connection : List.of(first, second)) {
             TreeSet<String> groups = new TreeSet<>(List.of("p", "q"));
-            HeartBeatBody beat = new HeartBeatBody("c" + connection.id(), groups, new TreeMap<>(), 0, false);
-            world.clients.heartbeat(beat, connection, ClientWorld.HEARTBEAT);
+            HeartBeatBody heartbeat = new HeartBeatBody("c" + connection.id(), groups, new TreeMap<>(), 0, false);
+            world.clients.heartbeat(heartbeat, connection, ClientWorld.HEARTBEAT);
         }
         assertThat(world.clients.producers().of("p")).hasSize(2);
 
@@ -110,79 +110,79 @@ class ClientsTest {
     }
 
     @Test
-    void membersThatAreRousedLookAnewAtTheirQueues() {
+    void forcedRebalanceNotifiesTheMembers() {
         FakeConnection member = world.connect();
         FakeConnection quiet = world.connect();
         world.beat(member, "a", "g");
         world.beat(quiet, "b", "quiet");
-        world.pass(WINDOW.multipliedBy(2));
-        int before = world.timesTold(member);
+        world.advance(WINDOW.multipliedBy(2));
+        int before = world.timesNotified(member);
         world.clients.rouse("g");
         world.clients.rouse("quiet");
         world.clients.rouse("none");
-        world.pass(WINDOW.multipliedBy(2));
-        assertThat(world.timesTold(member)).isEqualTo(before + 1);
-        assertThat(world.timesTold(quiet)).isZero();
+        world.advance(WINDOW.multipliedBy(2));
+        assertThat(world.timesNotified(member)).isEqualTo(before + 1);
+        assertThat(world.timesNotified(quiet)).isZero();
     }
 
     @Test
-    void whatIsLateOverAnOldConnectionChangesNothingForTheNewOne() {
+    void lateEventsOnAnOldConnectionDoNotAffectTheNewOne() {
         FakeConnection old = world.connect();
-        FakeConnection young = world.connect();
+        FakeConnection newer = world.connect();
         world.beat(old, "a", "g");
-        world.beat(young, "a", "g");
-        assertThat(world.lock(young, "a", "g", 1, 2)).isEqualTo(2);
+        world.beat(newer, "a", "g");
+        assertThat(world.lock(newer, "a", "g", 1, 2)).isEqualTo(2);
 
         world.clients.unregister("a", null, "g", old);
         world.close(old);
         world.beat(old, "a", "g");
 
         assertThat(world.ids("g")).containsExactly("a");
-        assertThat(world.clients.member("g", young.id())).isNotNull();
+        assertThat(world.clients.member("g", newer.id())).isNotNull();
         assertThat(world.clients.member("g", old.id())).isNull();
         assertThat(world.lock(world.connect(), "b", "g", 1, 2)).isZero();
         assertThat(world.clients.size()).isOne();
     }
 
     @Test
-    void aClientThatComesOverANewConnectionIsNewsForNobodyButItself() {
+    void reconnectNotifiesOnlyTheClientItself() {
         FakeConnection witness = world.connect();
         FakeConnection old = world.connect();
         world.beat(witness, "witness", "g");
         world.beat(old, "a", "g");
-        world.pass(WINDOW.multipliedBy(2));
-        int before = world.timesTold(witness);
+        world.advance(WINDOW.multipliedBy(2));
+        int before = world.timesNotified(witness);
 
-        FakeConnection young = world.connect();
-        world.beat(young, "a", "g");
+        FakeConnection newer = world.connect();
+        world.beat(newer, "a", "g");
         world.close(old);
-        world.pass(WINDOW.multipliedBy(2));
+        world.advance(WINDOW.multipliedBy(2));
 
-        assertThat(world.timesTold(witness)).isEqualTo(before);
-        assertThat(world.timesTold(young))
-                .as("what it was told over the old one may be lost")
+        assertThat(world.timesNotified(witness)).isEqualTo(before);
+        assertThat(world.timesNotified(newer))
+                .as("notifications on the old connection may be lost")
                 .isOne();
         assertThat(world.ids("g")).containsExactly("a", "witness");
     }
 
     @Test
-    void whoComeTogetherAreToldOnceAndSoonAfterTheLast() {
+    void burstOfJoinsCausesOneNotificationSoonAfterTheLast() {
         List<FakeConnection> connections = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            world.pass(Duration.ofMillis(15));
+            world.advance(Duration.ofMillis(15));
             connections.add(world.connect());
             world.beat(connections.get(i), "c" + i, "g");
         }
         long last = world.clock.monotonicNanos() / 1_000_000;
-        world.pass(Duration.ofSeconds(1));
+        world.advance(Duration.ofSeconds(1));
 
         for (FakeConnection connection : connections) {
-            assertThat(world.told.get(connection.id())).containsExactly(last + 20);
+            assertThat(world.notified.get(connection.id())).containsExactly(last + 20);
         }
     }
 
     @Test
-    void whoKeepComingCauseANoticeInEachWindowAndOneAfterTheLast() {
+    void continuousJoinsCauseOneNotificationPerWindowAndAFinalOne() {
         for (int gapMillis : List.of(5, 50, 130)) {
             FakeConnection witness = world.connect();
             String group = "g" + gapMillis;
@@ -190,12 +190,12 @@ class ClientsTest {
             long start = world.clock.monotonicNanos() / 1_000_000;
             for (int i = 0; i < 200; i++) {
                 world.beat(world.connect(), "c" + i, group);
-                world.pass(Duration.ofMillis(gapMillis));
+                world.advance(Duration.ofMillis(gapMillis));
             }
             long last = world.clock.monotonicNanos() / 1_000_000 - gapMillis;
-            world.pass(Duration.ofSeconds(1));
+            world.advance(Duration.ofSeconds(1));
 
-            List<Long> times = world.told.getOrDefault(witness.id(), List.of());
+            List<Long> times = world.notified.getOrDefault(witness.id(), List.of());
             long end = times.get(times.size() - 1);
             assertThat(end).isBetween(last, last + WINDOW.toMillis());
             int windows = (int) ((end - start) / WINDOW.toMillis());
@@ -207,7 +207,7 @@ class ClientsTest {
     }
 
     @Test
-    void whoEndTogetherAreMissedAtOnceAndAgainSoonAfterTheLast() {
+    void burstOfLeavesIsNotifiedAtOnceAndAfterTheLast() {
         FakeConnection witness = world.connect();
         world.beat(witness, "witness", "g");
         List<FakeConnection> ending = new ArrayList<>();
@@ -215,45 +215,45 @@ class ClientsTest {
             ending.add(world.connect());
             world.beat(ending.get(i), "c" + i, "g");
         }
-        world.pass(Duration.ofSeconds(1));
-        world.told.clear();
+        world.advance(Duration.ofSeconds(1));
+        world.notified.clear();
 
         long first = world.clock.monotonicNanos() / 1_000_000;
         for (FakeConnection connection : ending) {
             world.close(connection);
-            world.pass(Duration.ofMillis(1));
+            world.advance(Duration.ofMillis(1));
         }
-        world.pass(Duration.ofSeconds(1));
+        world.advance(Duration.ofSeconds(1));
 
-        assertThat(world.told.get(witness.id())).containsExactly(first, first + 9 + 20);
+        assertThat(world.notified.get(witness.id())).containsExactly(first, first + 9 + 20);
     }
 
     @Test
-    void membersOfABroadcastAndOfQuietGroupsAreNotTold() {
+    void broadcastMembersAndGroupsWithoutNotificationsAreNotNotified() {
         Membership broadcast = new Membership("all", "CONSUME_PASSIVELY", "BROADCASTING", null, false, new TreeMap<>());
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         world.beat(first, "a", 0, false, broadcast, member("quiet"));
         world.beat(second, "b", 0, false, broadcast, member("quiet"));
         world.close(second);
-        world.pass(WINDOW);
+        world.advance(WINDOW);
 
-        assertThat(world.told).isEmpty();
+        assertThat(world.notified).isEmpty();
     }
 
     @Test
-    void aShortHeartbeatKeepsWhatIsKnown() {
+    void shortHeartbeatKeepsTheKnownSubscriptions() {
         FakeConnection connection = world.connect();
         assertThat(world.beat(connection, "a", 77, false, subscribing("g", "t", "x", 1)))
                 .isFalse();
         assertThat(world.beat(connection, "a", 77, true, member("g"))).isFalse();
 
-        assertThat(world.happened).containsExactly("joined g a");
+        assertThat(world.events).containsExactly("joined g a");
         assertThat(world.groupOf("g").subscriptions()).containsOnlyKeys("t");
     }
 
     @Test
-    void aShortHeartbeatOfNewsMakesAMemberAndAsksForTheFullOne() {
+    void shortHeartbeatOfANewMemberRegistersItAndRequestsAFullOne() {
         FakeConnection connection = world.connect();
         assertThat(world.beat(connection, "a", 77, true, member("g"))).isTrue();
         assertThat(world.ids("g")).containsExactly("a");
@@ -268,7 +268,7 @@ class ClientsTest {
     }
 
     @Test
-    void membersSubscribeForThemselvesAndDifferencesAreSaidOnce() {
+    void membersKeepTheirOwnSubscriptionsAndDifferencesAreReportedOnce() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         world.beat(first, "a", 0, false, subscribing("g", "t", "x", 1));
@@ -277,7 +277,7 @@ class ClientsTest {
             world.beat(first, "a", 0, false, subscribing("g", "t", "x", version));
         }
 
-        assertThat(world.happened).containsExactly("joined g a", "joined g b", "differs g b a");
+        assertThat(world.events).containsExactly("joined g a", "joined g b", "differs g b a");
         assertThat(world.memberOn(first, "g").subscribed("t").tags().matches("x".hashCode()))
                 .isTrue();
         assertThat(world.memberOn(second, "g").subscribed("t").tags().matches("x".hashCode()))
@@ -306,58 +306,59 @@ class ClientsTest {
     }
 
     @Test
-    void theOthersAreToldWhenAMembersTopicsChangeButNotForItsTags() {
+    void changedTopicsNotifyTheOthersButChangedTagsDoNot() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         world.beat(first, "a", 0, false, subscribing("g", "t", "x", 1));
         world.beat(second, "b", 0, false, subscribing("g", "t", "x", 1));
-        world.pass(WINDOW.multipliedBy(2));
-        int before = world.timesTold(first);
+        world.advance(WINDOW.multipliedBy(2));
+        int before = world.timesNotified(first);
 
         world.beat(second, "b", 0, false, subscribing("g", "t", "y", 2));
-        world.pass(WINDOW);
-        assertThat(world.timesTold(first)).isEqualTo(before);
+        world.advance(WINDOW);
+        assertThat(world.timesNotified(first)).isEqualTo(before);
         world.beat(second, "b", 0, false, subscribing("g", "u", "x", 3));
-        world.pass(WINDOW);
-        assertThat(world.timesTold(first)).isEqualTo(before + 1);
+        world.advance(WINDOW);
+        assertThat(world.timesNotified(first)).isEqualTo(before + 1);
     }
 
     @Test
-    void whatTheClientsOfOneHostSayIsBoundedInAll() {
+    void heartbeatDataOfOneHostIsLimited() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         world.beat(first, "there", "g");
-        int came = 0;
+        int accepted = 0;
         RequestFailed refused = null;
         while (refused == null) {
             try {
-                world.clients.heartbeat(wordy("c" + came), came % 2 == 0 ? first : second, ClientWorld.HEARTBEAT);
-                came++;
+                world.clients.heartbeat(
+                        largeHeartbeat("c" + accepted), accepted % 2 == 0 ? first : second, ClientWorld.HEARTBEAT);
+                accepted++;
             } catch (RequestFailed failure) {
                 refused = failure;
             }
         }
 
-        assertThat(came).isBetween(10, 20);
+        assertThat(accepted).isBetween(10, 20);
         assertThat(refused)
                 .hasMessageStartingWith(
-                        "heartbeat of client[c" + came + "] refused: its 2000 producer and 0 consumer groups")
+                        "heartbeat of client[c" + accepted + "] refused: its 2000 producer and 0 consumer groups")
                 .hasMessageContaining("clients on 10.0.0.9 have ")
                 .hasMessageEndingWith("name fewer groups and topics, or give the broker more PHAROS_HEAP");
-        assertThat(world.clients.size()).isEqualTo(came + 1);
+        assertThat(world.clients.size()).isEqualTo(accepted + 1);
         assertThat(world.beat(first, "there", "h"))
                 .as("a little more is no matter")
                 .isFalse();
-        assertThat(world.clients.heartbeat(wordy("c0"), first, ClientWorld.HEARTBEAT))
+        assertThat(world.clients.heartbeat(largeHeartbeat("c0"), first, ClientWorld.HEARTBEAT))
                 .isFalse();
 
         world.close(second);
-        world.clients.heartbeat(wordy("again"), first, ClientWorld.HEARTBEAT);
+        world.clients.heartbeat(largeHeartbeat("again"), first, ClientWorld.HEARTBEAT);
         assertThat(world.clients.producers().of("again0")).hasSize(1);
     }
 
-    /** It names 2,000 producer groups, as many as it may, with long names. */
-    private static HeartBeatBody wordy(String clientId) {
+    /** A heartbeat with the maximum of 2,000 producer groups, with long names. */
+    private static HeartBeatBody largeHeartbeat(String clientId) {
         SortedSet<String> groups = new TreeSet<>();
         for (int i = 0; i < HeartBeatBody.MOST_GROUPS; i++) {
             groups.add(i == 0 ? clientId + i : clientId + "x".repeat(500) + i);
@@ -383,41 +384,41 @@ class ClientsTest {
     }
 
     @Test
-    void whoIsThereOverANewConnectionKeepsWhatHeLockedOverTheOldOne() {
+    void reconnectedClientKeepsTheLocksOfItsOldConnection() {
         FakeConnection old = world.connect();
-        FakeConnection young = world.connect();
+        FakeConnection newer = world.connect();
         FakeConnection other = world.connect();
         world.beat(old, "a", "g");
         world.beat(other, "b", "g");
         assertThat(world.lock(old, "a", "g", 0, 1)).isEqualTo(2);
-        world.beat(young, "a", "g");
+        world.beat(newer, "a", "g");
 
         world.close(old);
         assertThat(world.lock(other, "b", "g", 0, 1)).isZero();
 
-        world.close(young);
-        world.pass(Duration.ofSeconds(35));
+        world.close(newer);
+        world.advance(Duration.ofSeconds(35));
         assertThat(world.lock(other, "b", "g", 0, 1)).isEqualTo(2);
         assertThat(world.locks.size()).isEqualTo(2);
     }
 
     @Test
-    void anIdOnTwoLivingConnectionsIsFoundAndAReconnectionIsNot() {
+    void duplicateIdIsDetectedButAReconnectIsNot() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         world.beat(first, "a", "g");
-        world.answer(first);
-        world.pass(Duration.ofSeconds(1));
+        world.respond(first);
+        world.advance(Duration.ofSeconds(1));
         world.beat(second, "a", "g");
-        world.pass(Duration.ofSeconds(2));
-        assertThat(world.happened)
-                .as("nothing was heard over the first one")
+        world.advance(Duration.ofSeconds(2));
+        assertThat(world.events)
+                .as("nothing was received on the first one")
                 .containsExactly("joined g a", "joined g a");
 
-        world.answer(first);
-        world.pass(Duration.ofSeconds(2));
+        world.respond(first);
+        world.advance(Duration.ofSeconds(2));
 
-        assertThat(world.happened).containsOnlyOnce("duplicate a 1 2");
+        assertThat(world.events).containsOnlyOnce("duplicate a 1 2");
         assertThat(world.clients.duplicates()).isOne();
         assertThat(world.clients.findings(world.groupOf("g")))
                 .singleElement()
@@ -429,20 +430,20 @@ class ClientsTest {
     }
 
     @Test
-    void anIdThatTwoProducersUseIsFoundAndThatOfConsumersThatOnlySendBackIsNot() {
+    void duplicateProducerIdIsDetectedExceptForInnerProducers() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         for (String group : List.of("CLIENT_INNER_PRODUCER", "p")) {
             assertThat(world.clients.duplicates()).isZero();
-            HeartBeatBody beat = new HeartBeatBody("a", new TreeSet<>(List.of(group)), new TreeMap<>(), 0, false);
-            world.clients.heartbeat(beat, first, ClientWorld.HEARTBEAT);
-            world.clients.heartbeat(beat, second, ClientWorld.HEARTBEAT);
-            world.pass(Duration.ofSeconds(1));
-            first.hear();
-            world.pass(Duration.ofSeconds(1));
+            HeartBeatBody heartbeat = new HeartBeatBody("a", new TreeSet<>(List.of(group)), new TreeMap<>(), 0, false);
+            world.clients.heartbeat(heartbeat, first, ClientWorld.HEARTBEAT);
+            world.clients.heartbeat(heartbeat, second, ClientWorld.HEARTBEAT);
+            world.advance(Duration.ofSeconds(1));
+            first.markRead();
+            world.advance(Duration.ofSeconds(1));
         }
 
-        assertThat(world.happened).containsExactly("duplicate a 1 2");
+        assertThat(world.events).containsExactly("duplicate a 1 2");
         assertThat(world.clients.duplicates()).isOne();
         assertThat(world.clients.producerFindings("p"))
                 .singleElement()
@@ -454,39 +455,39 @@ class ClientsTest {
     }
 
     @Test
-    void membersOfBroadcastsMayShareAnIdAsThoseOfOneHostDoByDefault() {
+    void broadcastMembersMayShareAnId() {
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         world.beat(first, "a", 0, false, ClientWorld.broadcast("all"));
         world.beat(second, "a", 0, false, ClientWorld.broadcast("all"));
-        world.pass(Duration.ofSeconds(1));
-        first.hear();
-        world.pass(Duration.ofSeconds(1));
+        world.advance(Duration.ofSeconds(1));
+        first.markRead();
+        world.advance(Duration.ofSeconds(1));
         assertThat(world.clients.duplicates()).isZero();
 
         world.beat(first, "a", "g");
         world.beat(second, "a", "g");
-        world.pass(Duration.ofSeconds(1));
+        world.advance(Duration.ofSeconds(1));
         assertThat(world.clients.duplicates())
                 .as("these are given queues by it")
                 .isOne();
     }
 
     @Test
-    void twoThatUseOneIdAreFoundAlsoWhenAThirdBetweenThemHasLeft() {
+    void duplicateIsDetectedAfterAThirdClientBetweenThemHasLeft() {
         List<FakeConnection> three = List.of(world.connect(), world.connect(), world.connect());
         three.forEach(connection -> world.beat(connection, "a", "g"));
         world.close(three.get(1));
 
-        world.pass(Duration.ofSeconds(1));
-        world.answer(three.get(0));
-        world.pass(Duration.ofSeconds(1));
+        world.advance(Duration.ofSeconds(1));
+        world.respond(three.get(0));
+        world.advance(Duration.ofSeconds(1));
 
         assertThat(world.clients.duplicates()).isOne();
     }
 
     @Test
-    void aConnectionSpeaksForABoundedNumberOfClients() {
+    void clientsPerConnectionAreLimited() {
         FakeConnection connection = world.connect();
         for (int i = 0; i < 1_000; i++) {
             world.beat(connection, "c" + i, "g");

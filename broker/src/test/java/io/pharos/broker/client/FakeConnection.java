@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection without a socket: what is sent to it is kept, and a test answers for it. */
+/** A client connection without a socket. It records what is sent to it, and a test responds for it. */
 public final class FakeConnection implements Connection {
-    /** Questions that wait for an answer, and notices, in order. */
+    /** The calls and one-way requests sent to the client, in order. */
     final List<Request> received = new ArrayList<>();
 
     final List<CompletableFuture<Command>> calls = new ArrayList<>();
@@ -21,22 +21,22 @@ public final class FakeConnection implements Connection {
     private volatile long heardNanos;
     private volatile boolean open = true;
 
-    /** How soon the loss of the connection is to be noticed; null when nobody said. */
+    /** The timeout for detecting the loss of the connection; null if none was set. */
     volatile @Nullable Duration lossWithin;
 
-    /** Connected now. */
+    /** Creates a connection that was just opened. */
     public FakeConnection(long id, Clock clock) {
         this.id = id;
         this.clock = clock;
-        hear();
+        markRead();
     }
 
-    /** Bytes come from the client. */
-    public void hear() {
+    /** Records that bytes were received from the client. */
+    public void markRead() {
         heardNanos = clock.monotonicNanos();
     }
 
-    /** The last that was sent to the client, of a kind. */
+    /** The last request of a type that was sent to the client. */
     public <Q extends Request> Q lastOf(Class<Q> kind) {
         return received.stream()
                 .filter(kind::isInstance)
@@ -50,14 +50,14 @@ public final class FakeConnection implements Connection {
         return received;
     }
 
-    /** The client answers the last question. */
-    public void answer(Command answer) {
-        calls.get(calls.size() - 1).complete(answer);
+    /** Responds to the last call. */
+    public void respond(Command response) {
+        calls.get(calls.size() - 1).complete(response);
     }
 
-    /** The last question comes to nothing. */
-    public void fail(Exception why) {
-        calls.get(calls.size() - 1).completeExceptionally(why);
+    /** Fails the last call. */
+    public void fail(Exception failure) {
+        calls.get(calls.size() - 1).completeExceptionally(failure);
     }
 
     @Override
@@ -88,9 +88,9 @@ public final class FakeConnection implements Connection {
     @Override
     public CompletableFuture<Command> call(Request request, Duration timeout) {
         received.add(request);
-        CompletableFuture<Command> answer = new CompletableFuture<>();
-        calls.add(answer);
-        return answer;
+        CompletableFuture<Command> response = new CompletableFuture<>();
+        calls.add(response);
+        return response;
     }
 
     @Override

@@ -11,55 +11,55 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** When members are told, while heartbeats wait to be read. */
+/** Tests when members are notified while heartbeats are queued. */
 class NoticesTest {
     private static final Duration WINDOW = Duration.ofMillis(200);
 
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
-    private final Queue<Runnable> behindHeartbeats = new ArrayDeque<>();
-    private final List<Long> told = new ArrayList<>();
-    private final Notices notices = new Notices(
-            clock, scheduler, behindHeartbeats::add, WINDOW, group -> told.add(clock.monotonicNanos() / 1_000_000));
+    private final Queue<Runnable> afterHeartbeats = new ArrayDeque<>();
+    private final List<Long> notified = new ArrayList<>();
+    private final RebalanceNotifier notifier = new RebalanceNotifier(
+            clock, scheduler, afterHeartbeats::add, WINDOW, group -> notified.add(clock.monotonicNanos() / 1_000_000));
 
     private void handleHeartbeats() {
-        for (Runnable task = behindHeartbeats.poll(); task != null; task = behindHeartbeats.poll()) {
+        for (Runnable task = afterHeartbeats.poll(); task != null; task = afterHeartbeats.poll()) {
             task.run();
         }
     }
 
     @Test
-    void whoseHeartbeatsWaitToBeReadBelongToThoseBefore() {
+    void queuedHeartbeatsJoinTheSameNotification() {
         long start = clock.monotonicNanos() / 1_000_000;
-        notices.changed("g", false);
+        notifier.changed("g", false);
         scheduler.advance(Duration.ofMillis(60));
-        assertThat(behindHeartbeats).hasSize(1);
-        notices.changed("g", false);
+        assertThat(afterHeartbeats).hasSize(1);
+        notifier.changed("g", false);
         handleHeartbeats();
-        assertThat(told).as("somebody has just come").isEmpty();
+        assertThat(notified).as("a member has just joined").isEmpty();
 
         scheduler.advance(Duration.ofMillis(60));
         handleHeartbeats();
-        assertThat(told).containsExactly(start + 120);
+        assertThat(notified).containsExactly(start + 120);
     }
 
     @Test
-    void aLossIsNotKeptBackByNewsThatMayWait() {
+    void leaveIsNotDelayedByPendingJoins() {
         long start = clock.monotonicNanos() / 1_000_000;
-        notices.changed("g", true);
+        notifier.changed("g", true);
         scheduler.advance(Duration.ofMillis(10));
-        notices.changed("g", false);
+        notifier.changed("g", false);
         scheduler.advance(Duration.ofMillis(50));
         handleHeartbeats();
-        assertThat(told).as("others who came wait for the next window").containsExactly(start);
+        assertThat(notified).as("later joins wait for the next window").containsExactly(start);
 
-        notices.changed("g", true);
+        notifier.changed("g", true);
         scheduler.advance(Duration.ofMillis(20));
         handleHeartbeats();
-        assertThat(told).containsExactly(start, start + 80);
+        assertThat(notified).containsExactly(start, start + 80);
 
         scheduler.advance(Duration.ofSeconds(1));
         handleHeartbeats();
-        assertThat(told).as("all is told").hasSize(2);
+        assertThat(notified).as("nothing is pending").hasSize(2);
     }
 }

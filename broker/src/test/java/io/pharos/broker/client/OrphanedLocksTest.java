@@ -24,21 +24,21 @@ class OrphanedLocksTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DISCONNECTED", "SILENT", "DROPPED"})
-    void aLostHolderKeepsItsLockWhileItTrustsItAndThenTheGroupRebalances(Leaving why) {
-        world.pass(Duration.ofSeconds(2));
-        switch (why) {
+    void aLostHolderKeepsItsLockWhileItTrustsItAndThenTheGroupRebalances(Leaving reason) {
+        world.advance(Duration.ofSeconds(2));
+        switch (reason) {
             case DISCONNECTED -> world.close(holder);
-            case SILENT -> world.answer(holder);
+            case SILENT -> world.respond(holder);
             default -> world.beat(holder, "a", "other");
         }
-        world.pass(Duration.ofSeconds(32));
-        assertThat(world.happened).contains("left g a " + why);
+        world.advance(Duration.ofSeconds(32));
+        assertThat(world.events).contains("left g a " + reason);
         assertThat(world.lock(rival, "b", "g", 0)).isZero();
-        int notified = world.timesTold(rival);
+        int notified = world.timesNotified(rival);
 
-        world.pass(Duration.ofSeconds(2));
+        world.advance(Duration.ofSeconds(2));
 
-        assertThat(world.timesTold(rival)).isEqualTo(notified + 1);
+        assertThat(world.timesNotified(rival)).isEqualTo(notified + 1);
         assertThat(world.lock(rival, "b", "g", 0)).isOne();
     }
 
@@ -47,7 +47,7 @@ class OrphanedLocksTest {
         world.close(holder);
         assertThat(world.lock(world.connect(), "a", "g", 0)).isOne();
 
-        world.pass(Duration.ofSeconds(59));
+        world.advance(Duration.ofSeconds(59));
 
         assertThat(world.lock(rival, "b", "g", 0)).isZero();
     }

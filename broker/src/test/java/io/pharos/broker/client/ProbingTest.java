@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients that fall silent, over the clock. */
+/** Tests the detection of unresponsive clients over time. */
 class ProbingTest {
     private final ClientWorld world = new ClientWorld();
     private final List<FakeConnection> joined = new ArrayList<>();
@@ -18,83 +18,83 @@ class ProbingTest {
         return Duration.ofMillis((long) (seconds * 1_000));
     }
 
-    /** A member that has shown that it answers. Those before it are heard of at the same time. */
+    /** Adds a member that has responded to a probe. The earlier members send something at the same time. */
     private FakeConnection join(String clientId, String group) {
         FakeConnection connection = world.connect();
         joined.add(connection);
         world.beat(connection, clientId, group);
-        world.pass(seconds(0.5));
-        world.answer(connection);
-        joined.forEach(FakeConnection::hear);
+        world.advance(seconds(0.5));
+        world.respond(connection);
+        joined.forEach(FakeConnection::markRead);
         return connection;
     }
 
     @Test
-    void aSilentMemberIsAskedAfterFiveSecondsAndGoneAfterTen() {
+    void idleMemberIsProbedAfterFiveSecondsAndEvictedAfterTen() {
         FakeConnection connection = join("a", "g");
         FakeConnection witness = join("b", "g");
         world.lock(connection, "a", "g", 1);
-        world.pass(seconds(4.9));
-        assertThat(world.asked).isEmpty();
-        world.pass(seconds(0.7));
-        assertThat(world.asked).containsOnlyKeys(connection.id(), witness.id());
-        world.answer(witness);
-        int before = world.timesTold(witness);
-        world.pass(seconds(4.2));
+        world.advance(seconds(4.9));
+        assertThat(world.probes).isEmpty();
+        world.advance(seconds(0.7));
+        assertThat(world.probes).containsOnlyKeys(connection.id(), witness.id());
+        world.respond(witness);
+        int before = world.timesNotified(witness);
+        world.advance(seconds(4.2));
         assertThat(world.ids("g")).containsExactly("a", "b");
 
-        world.pass(seconds(0.8));
+        world.advance(seconds(0.8));
 
         assertThat(world.ids("g")).containsExactly("b");
-        assertThat(world.happened).endsWith("left g a SILENT");
-        assertThat(world.timesTold(witness)).isEqualTo(before + 1);
+        assertThat(world.events).endsWith("left g a SILENT");
+        assertThat(world.timesNotified(witness)).isEqualTo(before + 1);
         assertThat(world.lock(witness, "b", "g", 1))
-                .as("the silent member still trusts its lock")
+                .as("the evicted member still trusts its lock")
                 .isZero();
     }
 
     @Test
-    void nobodyIsAskedWhileManyComeButEachOnceSoonAfter() {
-        // Just before a round of looks.
-        world.pass(seconds(0.49));
+    void firstProbeIsDelayedAndSentOnce() {
+        // Just before a scan.
+        world.advance(seconds(0.49));
         FakeConnection connection = world.connect();
         world.beat(connection, "a", "g");
-        world.pass(seconds(0.4));
-        assertThat(world.asked).isEmpty();
+        world.advance(seconds(0.4));
+        assertThat(world.probes).isEmpty();
 
-        world.pass(seconds(0.6));
-        assertThat(world.asked).containsOnlyKeys(connection.id());
-        world.answer(connection);
-        world.pass(seconds(4));
+        world.advance(seconds(0.6));
+        assertThat(world.probes).containsOnlyKeys(connection.id());
+        world.respond(connection);
+        world.advance(seconds(4));
 
-        assertThat(world.asked).isEmpty();
+        assertThat(world.probes).isEmpty();
     }
 
     @Test
-    void whatItLocksBeforeItIsKnownToBeBackIsFreeWhenItLeaves() {
+    void lockTakenByAnEvictedClientIsReleasedWhenItLeaves() {
         FakeConnection connection = join("a", "g");
-        for (Runnable wayOut : List.<Runnable>of(
+        for (Runnable leave : List.<Runnable>of(
                 () -> world.clients.unregister("a", null, "g", connection),
                 () -> world.beat(connection, "a", "other"))) {
             world.beat(connection, "a", "g");
-            world.pass(seconds(11));
+            world.advance(seconds(11));
             assertThat(world.ids("g")).isEmpty();
             assertThat(world.lock(connection, "a", "g", 1)).isOne();
-            wayOut.run();
-            world.pass(seconds(36));
+            leave.run();
+            world.advance(seconds(36));
             assertThat(world.locks.size()).isZero();
         }
     }
 
     @Test
-    void itIsBackWithItsFirstSignOfLifeAndStillHasItsLocks() {
+    void evictedClientIsRestoredByAnyTrafficAndKeepsItsLocks() {
         FakeConnection connection = join("a", "g");
         world.lock(connection, "a", "g", 1);
-        world.pass(seconds(11));
+        world.advance(seconds(11));
         assertThat(world.ids("g")).isEmpty();
 
-        connection.hear();
-        world.pass(seconds(0.5));
+        connection.markRead();
+        world.advance(seconds(0.5));
 
         assertThat(world.ids("g")).containsExactly("a");
         assertThat(world.memberOn(connection, "g").subscribed("t").known()).isTrue();
@@ -102,22 +102,22 @@ class ProbingTest {
     }
 
     @Test
-    void itsAnswerBringsItBackAtOnceAndSoDoesAHeartbeat() {
+    void probeResponseOrHeartbeatRestoresAClientAtOnce() {
         FakeConnection first = join("a", "g");
         FakeConnection second = join("b", "g");
-        world.pass(seconds(11));
+        world.advance(seconds(11));
         assertThat(world.ids("g")).isEmpty();
 
-        world.answer(first);
+        world.respond(first);
         assertThat(world.ids("g")).containsExactly("a");
         world.beat(second, "b", "g");
         assertThat(world.ids("g")).containsExactly("a", "b");
     }
 
     @Test
-    void whatItSaysInItsHeartbeatIsWhereItIsBack() {
+    void evictedClientIsRestoredOnlyToTheGroupsInItsHeartbeat() {
         FakeConnection connection = join("a", "g");
-        world.pass(seconds(11));
+        world.advance(seconds(11));
 
         world.beat(connection, "a", "other");
 
@@ -126,134 +126,134 @@ class ProbingTest {
     }
 
     @Test
-    void oneThatNeverAnswersIsNotJudgedByItsSilenceButByItsHeartbeats() {
+    void clientThatNeverRespondsToProbesExpiresOnlyByHeartbeat() {
         FakeConnection connection = world.connect();
         world.beat(connection, "a", "g");
-        world.pass(seconds(119));
+        world.advance(seconds(119));
         assertThat(world.ids("g")).containsExactly("a");
 
-        world.pass(seconds(2));
+        world.advance(seconds(2));
 
-        assertThat(world.happened).containsExactly("joined g a", "left g a EXPIRED");
-        assertThat(connection.isOpen()).as("it has to say anew who it is").isFalse();
+        assertThat(world.events).containsExactly("joined g a", "left g a EXPIRED");
+        assertThat(connection.isOpen()).as("it has to register again").isFalse();
         assertThat(world.clients.size()).isZero();
     }
 
     @Test
-    void itIsKnownThatAConnectionAnswersWhateverGroupsItsClientIsIn() {
+    void probeSupportIsRememberedAcrossGroupChanges() {
         FakeConnection connection = join("a", "g");
         world.clients.unregister("a", null, "g", connection);
-        world.pass(Duration.ofMinutes(3));
+        world.advance(Duration.ofMinutes(3));
         assertThat(connection.isOpen())
-                .as("who is in no group owes no heartbeat")
+                .as("a client without groups needs no heartbeat")
                 .isTrue();
 
         world.beat(connection, "a", "other");
-        world.pass(seconds(11));
+        world.advance(seconds(11));
 
-        assertThat(world.happened).endsWith("left other a SILENT");
+        assertThat(world.events).endsWith("left other a SILENT");
     }
 
     @Test
-    void aPauseOfThisProcessIsHeldAgainstNobody() {
+    void brokerPauseEvictsNoClient() {
         FakeConnection connection = join("a", "g");
-        world.pass(seconds(5.5));
-        assertThat(world.asked).containsOnlyKeys(connection.id());
+        world.advance(seconds(5.5));
+        assertThat(world.probes).containsOnlyKeys(connection.id());
 
         world.clock.advance(Duration.ofMinutes(10));
-        world.pass(seconds(0.1));
-        assertThat(world.ids("g")).as("its answer waits to be read").containsExactly("a");
-        world.answer(connection);
-        world.pass(seconds(4));
+        world.advance(seconds(0.1));
+        assertThat(world.ids("g")).as("its response waits to be read").containsExactly("a");
+        world.respond(connection);
+        world.advance(seconds(4));
 
-        assertThat(world.happened).containsExactly("joined g a");
+        assertThat(world.events).containsExactly("joined g a");
     }
 
     @Test
-    void pausesThatComeAgainAndAgainHideNobodysSilence() {
+    void repeatedBrokerPausesDoNotHideAnUnresponsiveClient() {
         join("a", "g");
         for (int i = 0; i < 8; i++) {
             world.clock.advance(seconds(2));
-            world.pass(seconds(1.5));
+            world.advance(seconds(1.5));
         }
         assertThat(world.ids("g")).isEmpty();
     }
 
-    /** Clients that join one after the other, so that they are asked at different times. */
+    /** Adds clients one after the other, so that they are probed at different times. */
     private List<FakeConnection> joinApart(int number, String group) {
-        List<FakeConnection> there = new ArrayList<>();
+        List<FakeConnection> connections = new ArrayList<>();
         for (int i = 0; i < number; i++) {
             FakeConnection connection = world.connect();
             world.beat(connection, group + i, group);
-            there.add(connection);
-            passWith(there, 0.5);
+            connections.add(connection);
+            advanceWith(connections, 0.5);
         }
-        return there;
+        return connections;
     }
 
-    /** Time passes in which some do nothing but answer. */
-    private void passWith(List<FakeConnection> answering, double seconds) {
+    /** Advances the time while some clients only respond to probes. */
+    private void advanceWith(List<FakeConnection> responding, double seconds) {
         for (double passed = 0; passed < seconds; passed += 0.1) {
-            world.pass(seconds(0.1));
-            answering.forEach(world::answer);
+            world.advance(seconds(0.1));
+            responding.forEach(world::respond);
         }
     }
 
     @Test
-    void halfOfAllThatFreezeTogetherAreGoneAsSoonAsOne() {
+    void halfOfTheClientsFreezingTogetherAreEvictedWithoutDelay() {
         List<FakeConnection> living = joinApart(6, "g");
         List<FakeConnection> frozen = List.copyOf(living.subList(0, 3));
         living.removeAll(frozen);
 
-        passWith(living, 11);
+        advanceWith(living, 11);
 
         assertThat(world.ids("g")).containsExactly("g3", "g4", "g5");
     }
 
     @Test
-    void oneThatIsLeftOfFiveIsBelievedInThatTheOthersAreGone() {
+    void oneResponsiveClientOfFiveIsEnoughToEvictTheOthers() {
         List<FakeConnection> living = joinApart(5, "g");
 
-        passWith(List.of(living.get(4)), 12);
+        advanceWith(List.of(living.get(4)), 12);
 
         assertThat(world.ids("g")).containsExactly("g4");
     }
 
     @Test
-    void whenHardlyAnybodyIsHeardNobodyIsTakenForGoneForAWhile() {
+    void evictionsAreSuspendedWhileAlmostNoClientResponds() {
         List<FakeConnection> all = joinApart(21, "g");
         FakeConnection here = all.get(20);
-        passWith(all, 10);
+        advanceWith(all, 10);
         for (int i = 0; i < 68; i++) {
-            here.hear();
-            passWith(List.of(here), 0.5);
+            here.markRead();
+            advanceWith(List.of(here), 0.5);
             assertThat(world.ids("g")).as("after " + i + " half seconds").hasSize(21);
         }
-        passWith(List.of(here), 7);
+        advanceWith(List.of(here), 7);
         assertThat(world.ids("g")).containsExactly("g20");
     }
 
     @Test
-    void theOperatingSystemIsToNoticeTheLossOfAClientsHostToo() {
+    void socketTimeoutIsSetToDetectTheLossOfAHost() {
         FakeConnection connection = world.connect();
         world.beat(connection, "a", "g");
         assertThat(connection.lossWithin).isEqualTo(ClientSettings.DEFAULT.lossWithin());
     }
 
     @Test
-    void theOperatingSystemBelievesNoSoonerThanThisBrokerThatAllWhoAnswerAreGone() {
-        FakeConnection answering = world.connect();
+    void socketTimeoutOfAProbedClientOutlastsTheIsolationPeriod() {
+        FakeConnection responding = world.connect();
         FakeConnection mute = world.connect();
-        world.beat(answering, "a", "g");
+        world.beat(responding, "a", "g");
         world.beat(mute, "b", "g");
-        world.pass(seconds(1));
-        world.answer(answering);
+        world.advance(seconds(1));
+        world.respond(responding);
 
-        assertThat(answering.lossWithin).isEqualTo(seconds(40));
+        assertThat(responding.lossWithin).isEqualTo(seconds(40));
         assertThat(mute.lossWithin).isEqualTo(seconds(10));
     }
 
-    /** Where silence is judged otherwise; a client without heartbeats is gone after a time. */
+    /** Creates a registry with other probe timeouts and another heartbeat expiry. */
     private static ClientWorld worldOf(double probeAfter, double lostAfter, Duration expiry) {
         return new ClientWorld(new ClientSettings(
                 seconds(probeAfter),
@@ -268,32 +268,32 @@ class ProbingTest {
     }
 
     @Test
-    void silenceIsBorneForAsLongAsTheOriginalBearsItWhereThatIsWanted() {
-        ClientWorld patient = worldOf(5, 120, Duration.ofMinutes(10));
-        FakeConnection connection = patient.connect();
-        patient.beat(connection, "a", "g");
-        patient.pass(seconds(1));
-        patient.answer(connection);
-        patient.pass(seconds(119));
-        assertThat(patient.ids("g")).containsExactly("a");
+    void evictionTimeoutCanMatchApacheRocketMq() {
+        ClientWorld lenient = worldOf(5, 120, Duration.ofMinutes(10));
+        FakeConnection connection = lenient.connect();
+        lenient.beat(connection, "a", "g");
+        lenient.advance(seconds(1));
+        lenient.respond(connection);
+        lenient.advance(seconds(119));
+        assertThat(lenient.ids("g")).containsExactly("a");
 
-        patient.pass(seconds(2));
+        lenient.advance(seconds(2));
 
-        assertThat(patient.happened).endsWith("left g a SILENT");
+        assertThat(lenient.events).endsWith("left g a SILENT");
     }
 
     @ParameterizedTest
     @CsvSource({"5, 0", "0, 10", "0, 0"})
-    void nobodyIsAskedWhereSilenceMeansNothing(double probeAfter, double lostAfter) {
-        ClientWorld calm = worldOf(probeAfter, lostAfter, Duration.ofMinutes(2));
-        FakeConnection connection = calm.connect();
-        calm.beat(connection, "a", "g");
-        calm.pass(seconds(110));
+    void noProbesAreSentIfEvictionIsDisabled(double probeAfter, double lostAfter) {
+        ClientWorld withoutProbes = worldOf(probeAfter, lostAfter, Duration.ofMinutes(2));
+        FakeConnection connection = withoutProbes.connect();
+        withoutProbes.beat(connection, "a", "g");
+        withoutProbes.advance(seconds(110));
 
-        assertThat(calm.asked).isEmpty();
+        assertThat(withoutProbes.probes).isEmpty();
         assertThat(connection.lossWithin).isNull();
-        assertThat(calm.ids("g")).containsExactly("a");
-        calm.pass(seconds(11));
-        assertThat(calm.ids("g")).isEmpty();
+        assertThat(withoutProbes.ids("g")).containsExactly("a");
+        withoutProbes.advance(seconds(11));
+        assertThat(withoutProbes.ids("g")).isEmpty();
     }
 }

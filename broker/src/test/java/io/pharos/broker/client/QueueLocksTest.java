@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What one host can have of the locks; who owns one is a matter of {@link ClientsTest}. */
+/** Tests the per-host limit on locks. {@link ClientsTest} tests lock ownership. */
 class QueueLocksTest {
     private static final int QUEUES = 62_500;
 
@@ -28,7 +28,7 @@ class QueueLocksTest {
                     ? new TopicConfig(name, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", Map.of())
                     : null);
 
-    private static LockQueues wish(String group, String topic, int from, int to) {
+    private static LockQueues request(String group, String topic, int from, int to) {
         return new LockQueues(
                 false,
                 group,
@@ -40,23 +40,23 @@ class QueueLocksTest {
     }
 
     @Test
-    void onlyQueuesThatAreHereAreLocked() {
-        assertThat(locks.lock(wish("g", "t", -2, 1), first)).containsExactly(new MessageQueue("t", "b", 0));
-        assertThat(locks.lock(wish("g", "t", QUEUES, QUEUES + 2), first)).isEmpty();
-        assertThat(locks.lock(wish("g", "made-up", 0, 100), first)).isEmpty();
+    void onlyExistingQueuesAreLocked() {
+        assertThat(locks.lock(request("g", "t", -2, 1), first)).containsExactly(new MessageQueue("t", "b", 0));
+        assertThat(locks.lock(request("g", "t", QUEUES, QUEUES + 2), first)).isEmpty();
+        assertThat(locks.lock(request("g", "made-up", 0, 100), first)).isEmpty();
         assertThat(locks.size()).isOne();
     }
 
     @Test
-    void oneHostGetsHalfOfTheLocksThatThereMayBeAndKeepsThose() {
-        assertThat(locks.lock(wish("g", "t", 0, QUEUES), first)).hasSize(QUEUES);
-        assertThat(locks.lock(wish("h", "t", 0, QUEUES), second)).hasSize(QUEUES);
+    void oneHostGetsAtMostHalfOfTheLocksAndKeepsThem() {
+        assertThat(locks.lock(request("g", "t", 0, QUEUES), first)).hasSize(QUEUES);
+        assertThat(locks.lock(request("h", "t", 0, QUEUES), second)).hasSize(QUEUES);
 
-        assertThatThrownBy(() -> locks.lock(wish("i", "t", 0, 1), second))
+        assertThatThrownBy(() -> locks.lock(request("i", "t", 0, 1), second))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessageStartingWith(
                         "no queue locked for group[i]: clients on 10.0.0.9 have 125000 of 125000 locks");
-        assertThat(locks.lock(wish("h", "t", 0, QUEUES), first))
+        assertThat(locks.lock(request("h", "t", 0, QUEUES), first))
                 .as("renewed, over another connection")
                 .hasSize(QUEUES);
         clock.advance(Duration.ofSeconds(35));
@@ -67,6 +67,6 @@ class QueueLocksTest {
         locks.orphanAll(first.id());
         assertThat(locks.expireOrphans()).containsExactlyInAnyOrder("g", "h");
         assertThat(locks.size()).isZero();
-        assertThat(locks.lock(wish("i", "t", 0, 1), second)).hasSize(1);
+        assertThat(locks.lock(request("i", "t", 0, 1), second)).hasSize(1);
     }
 }

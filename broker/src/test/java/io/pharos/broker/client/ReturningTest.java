@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker is started again, and its consumers come back one after the other. */
+/** Tests a restarted broker whose consumers reconnect one after the other. */
 class ReturningTest {
     private static final Subscription ALL = Subscription.toTags("t", "*", 1);
 
@@ -37,27 +37,29 @@ class ReturningTest {
     }
 
     @Test
-    void whoIsExpectedIsListedUntilHeComesOrIsGivenUp() {
+    void restoredMemberIsListedUntilItRegistersOrTimesOut() {
         world.clients.expect(List.of(away("a", 0), away("b", 1), away("dead", 2)));
         FakeConnection a = world.connect();
         world.beat(a, "a", "g");
         assertThat(listed()).containsExactly("a", "b", "dead");
-        world.pass(Duration.ofSeconds(1));
-        assertThat(world.told).as("that one is back is no news").isEmpty();
+        world.advance(Duration.ofSeconds(1));
+        assertThat(world.notified)
+                .as("a restored member's return causes no notification")
+                .isEmpty();
         assertThat(world.clients.members(Map.of()))
                 .as("a second end, soon after the first, must not lose them")
                 .extracting(Away::clientId)
                 .containsExactlyInAnyOrder("a", "b", "dead");
         world.clients.asked("g", "t", 1, world.connect().id());
-        world.pass(Duration.ofSeconds(7));
-        assertThat(listed()).as("nobody asked for the queue of one").containsExactly("a", "b");
-        assertThat(world.told).as("the others take it over").containsKey(a.id());
-        world.pass(Duration.ofSeconds(30));
-        assertThat(listed()).as("one has never said who he is").containsExactly("a");
+        world.advance(Duration.ofSeconds(7));
+        assertThat(listed()).as("the queue of one was not pulled").containsExactly("a", "b");
+        assertThat(world.notified).as("the others take it over").containsKey(a.id());
+        world.advance(Duration.ofSeconds(30));
+        assertThat(listed()).as("one has never sent a heartbeat").containsExactly("a");
     }
 
     @Test
-    void whoHasSaidWhoHeIsAsksForHimselfAlone() {
+    void pullsOfARegisteredClientDoNotKeepARestoredMember() {
         Set<QueueName> all = IntStream.range(0, 8)
                 .mapToObj(queue -> new QueueName("t", queue))
                 .collect(Collectors.toSet());
@@ -70,40 +72,38 @@ class ReturningTest {
         }
         assertThat(listed()).containsExactly("again", "before");
 
-        world.pass(Duration.ofSeconds(7));
+        world.advance(Duration.ofSeconds(7));
 
-        assertThat(listed())
-                .as("half of the queues would be consumed by nobody")
-                .containsExactly("again");
+        assertThat(listed()).as("half of the queues would not be consumed").containsExactly("again");
     }
 
     @Test
-    void onlyQueuesThatSomebodyHadAreRememberedWhoeverAsksForOthers() {
-        Returning returning = new Returning(world.clock);
-        returning.expect(List.of(away("a", 0), away("b", 1)));
+    void onlyAccessToTheRestoredMembersQueuesIsRecorded() {
+        RestoredMembers restored = new RestoredMembers(world.clock);
+        restored.expect(List.of(away("a", 0), away("b", 1)));
         for (int queue = 0; queue < 1_024; queue++) {
-            returning.asked("g", "t", queue, 1);
-            returning.asked("g", "other", queue, 1);
-            returning.asked("other", "t", queue, 1);
+            restored.recordAccess("g", "t", queue, 1);
+            restored.recordAccess("g", "other", queue, 1);
+            restored.recordAccess("other", "t", queue, 1);
         }
-        assertThat(returning.remembered()).isEqualTo(2);
+        assertThat(restored.recordedAccesses()).isEqualTo(2);
     }
 
     @Test
-    void whoHasAskedAndWasCutOffIsGone() {
+    void restoredMemberThatPulledAndDisconnectedIsRemoved() {
         world.clients.expect(List.of(away("killed", 0), away("alive", 1)));
         FakeConnection killed = world.connect();
         world.clients.asked("g", "t", 0, killed.id());
         world.clients.asked("g", "t", 1, world.connect().id());
         world.close(killed);
 
-        world.pass(Duration.ofSeconds(7));
+        world.advance(Duration.ofSeconds(7));
 
         assertThat(listed()).containsExactly("alive");
     }
 
     @Test
-    void whoTakesLeaveOrHasComeIsNotExpectedAnyMore() {
+    void memberThatRegistersOrUnregistersIsNoLongerExpected() {
         world.clients.expect(List.of(away("a", 0), away("b", 1)));
         FakeConnection a = world.connect();
         world.beat(a, "a", "g");
@@ -114,18 +114,18 @@ class ReturningTest {
     }
 
     @Test
-    void quietGroupsAreNotToldThatSomebodyDoesNotComeBack() {
+    void groupsWithoutNotificationsAreNotNotifiedOfATimeout() {
         Membership quiet = ClientWorld.member("quiet", ALL);
         world.clients.expect(List.of(new Away("b", quiet, Set.of()), new Away("c", quiet, Set.of())));
         world.beat(world.connect(), "a", "quiet");
         world.clients.unregister("b", null, "quiet", world.connect());
-        world.pass(Duration.ofSeconds(36));
+        world.advance(Duration.ofSeconds(36));
         assertThat(world.clients.members(Map.of())).extracting(Away::clientId).containsExactly("a");
-        assertThat(world.told).isEmpty();
+        assertThat(world.notified).isEmpty();
     }
 
     @Test
-    void pullsOfThoseWhoAreExpectedGoByWhatAllOfThemWant() {
+    void pullsOfRestoredMembersUseTheirCommonSubscription() {
         Membership newer = ClientWorld.member("g", Subscription.toTags("t", "*", 3));
         Membership other = ClientWorld.member("mixed", ALL);
         Membership picky = ClientWorld.member("mixed", Subscription.toTags("t", "x", 2));
@@ -140,12 +140,12 @@ class ReturningTest {
         assertThat(world.clients.expected("mixed", "t"))
                 .as("they want different things")
                 .isNull();
-        world.pass(Duration.ofSeconds(36));
+        world.advance(Duration.ofSeconds(36));
         assertThat(world.clients.expected("g", "t")).isNull();
     }
 
     @Test
-    void theNextStartKnowsWhoWasThereUnlessItIsLate(@TempDir Path folder) {
+    void membersAreRestoredUnlessTheDowntimeWasLong(@TempDir Path folder) {
         FakeConnection a = world.connect();
         world.beat(a, "a", "g");
         Set<QueueName> queues = Set.of(new QueueName("t", 0), new QueueName("t", 3));
@@ -156,12 +156,12 @@ class ReturningTest {
         assertThat(file.load()).isEmpty();
         file.noteLast(members);
         assertThat(file.load()).isEqualTo(members);
-        world.pass(Duration.ofMinutes(6));
+        world.advance(Duration.ofMinutes(6));
         assertThat(file.load()).isEmpty();
     }
 
     @Test
-    void aCrashFindsAFreshNoteAndAStopHasTheLastWord(@TempDir Path folder) {
+    void fileStaysFreshAndIsFinalAtShutdown(@TempDir Path folder) {
         MembersFile file = new MembersFile(folder.resolve("members"), FileOps.system(), world.clock);
         List<Away> one = List.of(away("a", 0));
         List<Away> both = List.of(away("a", 0), away("b", 1));
@@ -169,7 +169,7 @@ class ReturningTest {
         file.note(() -> both);
         assertThat(file.load()).isEqualTo(both);
         for (int minute = 0; minute < 6; minute++) {
-            world.pass(Duration.ofMinutes(1));
+            world.advance(Duration.ofMinutes(1));
             file.note(() -> both);
         }
         assertThat(file.load()).as("nothing has changed for a long time").isEqualTo(both);
@@ -178,8 +178,8 @@ class ReturningTest {
         assertThat(file.load()).as("they leave because the broker stops").isEqualTo(both);
     }
 
-    /** A member with long texts, which take up six times as much in JSON. */
-    private static Away wordy(String id, int topics) {
+    /** A member with long strings, which are six times as large in JSON. */
+    private static Away largeMember(String id, int topics) {
         String text = "\u0001".repeat(16_000);
         Subscription[] subscriptions = IntStream.range(0, topics)
                 .mapToObj(i -> new Subscription("t" + i, text, new TreeSet<>(), List.of(), 1, "TAG", false))
@@ -188,14 +188,15 @@ class ReturningTest {
     }
 
     @Test
-    void whoSaysTooMuchIsLeftOutAndComesBackLikeAfterTheLossOfTheFile(@TempDir Path folder) {
+    void membersThatAreTooLargeAreNotPersisted(@TempDir Path folder) {
         MembersFile file = new MembersFile(folder.resolve("members"), FileOps.system(), world.clock);
         try (LogLines lines = new LogLines(MembersFile.class.getName())) {
-            file.note(() -> List.of(away("a", 0), wordy("b", 10), away("c", 1)));
+            file.note(() -> List.of(away("a", 0), largeMember("b", 10), away("c", 1)));
             assertThat(file.load()).containsExactly(away("a", 0), away("c", 1));
 
-            List<Away> many =
-                    IntStream.range(0, 200).mapToObj(i -> wordy("c" + i, 1)).toList();
+            List<Away> many = IntStream.range(0, 200)
+                    .mapToObj(i -> largeMember("c" + i, 1))
+                    .toList();
             file.noteLast(many);
             assertThat(file.load()).as("8 MiB of 96,000 bytes each").isEqualTo(many.subList(0, 88));
             assertThat(lines.of("consumers not persisted for the next startup"))

@@ -2,8 +2,8 @@ package io.pharos.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.client.SimulatedClient.Line;
 import io.pharos.broker.client.SimulatedClient.Sent;
+import io.pharos.broker.client.SimulatedClient.SimulatedConnection;
 import io.pharos.broker.client.SimulatedClient.State;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,12 +19,12 @@ import java.util.concurrent.CompletableFuture;
 /** A registry between simulated clients, and the model that it is compared with after each step. */
 final class SimulatedBroker {
     private static final Duration STEP = Duration.ofMillis(250);
-    private static final int ASKED_AFTER = steps(5);
+    private static final int PROBED_AFTER = steps(5);
 
     private static final int LOST_AFTER = steps(10);
-    /** What was sent arrives after at most this, unless its sender is cut off. */
+    /** The maximum delivery delay in steps, unless the sender has lost its network. */
     private static final int DELAY = 3;
-    /** From a silence that is long enough to its being noticed. */
+    /** The steps from reaching the eviction timeout until it is detected. */
     private static final int SCANS = 4;
 
     private static final int QUEUES = 3;
@@ -33,21 +33,21 @@ final class SimulatedBroker {
     private final Random random;
     private final boolean troubles;
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private final List<Line> lines = new ArrayList<>();
+    private final List<SimulatedConnection> links = new ArrayList<>();
     private final Map<String, Long> holders = new HashMap<>();
     private final Map<String, Set<String>> ids = new TreeMap<>();
-    private final Map<String, Owed> owed = new TreeMap<>();
+    private final Map<String, PendingNotification> pending = new TreeMap<>();
     private int now;
     private int pausedUntil;
-    private int deafStep = -LOST_AFTER;
-    private int happenedBefore;
-    private int silentLeaves;
+    private int isolatedStep = -LOST_AFTER;
+    private int eventsSeen;
+    private int evictions;
     private long checks;
 
-    /** Who has to be told of a group's change since a time. */
-    private record Owed(long millis, Set<Long> connections) {}
+    /** The connections that must be notified of a group's change since a time. */
+    private record PendingNotification(long millis, Set<Long> connections) {}
 
-    /** With no troubles, whatever happens to a client is over before its silence means anything. */
+    /** Without {@code troubles}, every disturbance of a client ends before it could be evicted. */
     SimulatedBroker(long seed, int count, boolean troubles) {
         random = new Random(seed);
         this.troubles = troubles;
@@ -64,8 +64,8 @@ final class SimulatedBroker {
         return now;
     }
 
-    int silentLeaves() {
-        return silentLeaves;
+    int evictions() {
+        return evictions;
     }
 
     long checks() {
@@ -76,11 +76,11 @@ final class SimulatedBroker {
         return "g" + random.nextInt(3);
     }
 
-    Line accept(String clientId) {
-        Line line = new Line(world.connect(), clientId);
-        line.heardStep = now;
-        lines.add(line);
-        return line;
+    SimulatedConnection accept(String clientId) {
+        SimulatedConnection link = new SimulatedConnection(world.connect(), clientId);
+        link.lastReadStep = now;
+        links.add(link);
+        return link;
     }
 
     void step() {
@@ -95,19 +95,19 @@ final class SimulatedBroker {
         }
         boolean timerFirst = random.nextBoolean();
         if (timerFirst) {
-            world.pass(STEP);
+            world.advance(STEP);
             follow();
         }
-        List.copyOf(lines).forEach(this::deliver);
+        List.copyOf(links).forEach(this::deliver);
         if (!timerFirst) {
-            world.pass(STEP);
+            world.advance(STEP);
             follow();
         }
         check();
     }
 
     private void happen(SimulatedClient client) {
-        // Harmless events must not follow each other closely, or they add up to a silence that is not harmless.
+        // Harmless events must not follow each other closely, or they add up to the eviction timeout.
         if (!troubles && (!client.isSettled() || now - pausedUntil <= steps(2))) {
             return;
         }
@@ -115,7 +115,7 @@ final class SimulatedBroker {
         int time = troubles ? 1 + random.nextInt(random.nextBoolean() ? steps(15) : steps(150)) : harmless;
         switch (random.nextInt(9)) {
             case 0 -> client.become(State.FROZEN, time);
-            case 1 -> client.become(State.CUT, time);
+            case 1 -> client.become(State.PARTITIONED, time);
             case 2 -> client.become(State.DEAD, time);
             case 3 -> client.reconnect();
             case 4 -> pausedUntil = Math.max(pausedUntil, now + 1 + random.nextInt(steps(20)));
@@ -124,154 +124,160 @@ final class SimulatedBroker {
         }
     }
 
-    private SimulatedClient ownerOf(Line line) {
+    private SimulatedClient ownerOf(SimulatedConnection link) {
         return clients.stream()
-                .filter(client -> line.clientId.startsWith(client.name + "-"))
+                .filter(client -> link.clientId.startsWith(client.name + "-"))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private void deliver(Line line) {
-        SimulatedClient owner = ownerOf(line);
-        if (line.underWay.isEmpty() || owner.state == State.CUT) {
+    private void deliver(SimulatedConnection link) {
+        SimulatedClient owner = ownerOf(link);
+        if (link.inFlight.isEmpty() || owner.state == State.PARTITIONED) {
             return;
         }
-        line.waited++;
-        if (line.waited < DELAY && random.nextBoolean()) {
+        link.waited++;
+        if (link.waited < DELAY && random.nextBoolean()) {
             return;
         }
-        line.waited = 0;
-        // What is under way on one connection arrives in order, and with its end at once.
-        for (Sent next = line.underWay.poll(); next != null; next = line.underWay.poll()) {
-            take(owner, line, next);
+        link.waited = 0;
+        // The data in flight on one connection arrives in order, together with its close.
+        for (Sent next = link.inFlight.poll(); next != null; next = link.inFlight.poll()) {
+            receive(owner, link, next);
         }
     }
 
-    private void take(SimulatedClient owner, Line line, Sent sent) {
-        if (!line.connection.isOpen()) {
+    private void receive(SimulatedClient owner, SimulatedConnection link, Sent sent) {
+        if (!link.connection.isOpen()) {
             return;
         }
-        line.heardStep = now;
-        line.connection.hear();
+        link.lastReadStep = now;
+        link.connection.markRead();
         switch (sent.kind()) {
             case HEARTBEAT -> {
-                line.beatStep = now;
-                line.named.clear();
-                line.named.addAll(sent.groups());
-                line.lost.clear();
+                link.heartbeatStep = now;
+                link.named.clear();
+                link.named.addAll(sent.groups());
+                link.evicted.clear();
                 boolean wantsMore = world.beat(
-                        line.connection,
-                        line.clientId,
+                        link.connection,
+                        link.clientId,
                         sent.fingerprint(),
                         sent.isShort(),
                         SimulatedClient.memberships(sent));
-                owner.answered(line, sent, wantsMore);
+                owner.onHeartbeatResponse(link, sent, wantsMore);
             }
             case UNREGISTRATION -> {
                 String group = sent.groups().iterator().next();
-                line.named.remove(group);
-                line.lost.remove(group);
-                world.clients.unregister(line.clientId, null, group, line.connection);
-                release(line, group);
+                link.named.remove(group);
+                link.evicted.remove(group);
+                world.clients.unregister(link.clientId, null, group, link.connection);
+                release(link, group);
             }
-            case ANSWER -> {
-                CompletableFuture<Object> question = world.asked.remove(line.connection.id());
-                line.answers |= question != null;
-                if (question != null) {
-                    question.complete("anything");
+            case PROBE_RESPONSE -> {
+                CompletableFuture<Object> probe = world.probes.remove(link.connection.id());
+                link.respondsToProbes |= probe != null;
+                if (probe != null) {
+                    probe.complete("anything");
                 }
             }
-            case LOCK -> lock(line, sent.groups().iterator().next());
-            case END -> end(line);
+            case LOCK -> lock(link, sent.groups().iterator().next());
+            case END -> end(link);
         }
         follow();
     }
 
-    private void end(Line line) {
-        world.close(line.connection);
-        line.named.stream().filter(group -> !line.lost.contains(group)).forEach(group -> bequeath(line, group));
-        holders.values().removeIf(holder -> holder == line.connection.id());
-        lines.remove(line);
+    private void end(SimulatedConnection link) {
+        world.close(link.connection);
+        link.named.stream().filter(group -> !link.evicted.contains(group)).forEach(group -> transferLocks(link, group));
+        holders.values().removeIf(holder -> holder == link.connection.id());
+        links.remove(link);
     }
 
-    private void release(Line line, String group) {
+    private void release(SimulatedConnection link, String group) {
         holders.entrySet()
-                .removeIf(lock -> lock.getKey().startsWith(group + "/") && lock.getValue() == line.connection.id());
+                .removeIf(lock -> lock.getKey().startsWith(group + "/") && lock.getValue() == link.connection.id());
     }
 
-    /** A client whose connection is lost keeps its locks when it is there over another one. */
-    private void bequeath(Line line, String group) {
-        lines.stream()
-                .filter(other -> other != line && other.clientId.equals(line.clientId))
-                .filter(other -> other.named.contains(group) && !other.lost.contains(group))
+    /** A client that loses a connection keeps its locks if it is registered on another one. */
+    private void transferLocks(SimulatedConnection link, String group) {
+        links.stream()
+                .filter(other -> other != link && other.clientId.equals(link.clientId))
+                .filter(other -> other.named.contains(group) && !other.evicted.contains(group))
                 .findFirst()
-                .ifPresent(heir -> holders.replaceAll(
-                        (queue, holder) -> queue.startsWith(group + "/") && holder == line.connection.id()
-                                ? Long.valueOf(heir.connection.id())
+                .ifPresent(successor -> holders.replaceAll(
+                        (queue, holder) -> queue.startsWith(group + "/") && holder == link.connection.id()
+                                ? Long.valueOf(successor.connection.id())
                                 : holder));
-        release(line, group);
+        release(link, group);
     }
 
-    /** A lock is had by who asked first, until it leaves; another connection of the same client may take it along. */
-    private void lock(Line line, String group) {
+    /** The first client to request a lock holds it until it leaves. Its other connection may take the lock over. */
+    private void lock(SimulatedConnection link, String group) {
         int queue = random.nextInt(QUEUES);
         String key = group + "/" + queue;
         Long holder = holders.get(key);
         boolean isFree = holder == null
-                || lines.stream()
-                        .anyMatch(other -> other.connection.id() == holder && other.clientId.equals(line.clientId));
-        boolean granted = world.lock(line.connection, line.clientId, group, queue) == 1;
-        // A lock that is not renewed for a minute is anybody's.
+                || links.stream()
+                        .anyMatch(other -> other.connection.id() == holder && other.clientId.equals(link.clientId));
+        boolean granted = world.lock(link.connection, link.clientId, group, queue) == 1;
+        // A lock that is not renewed for a minute is free.
         if (granted || isFree) {
             assertThat(granted)
-                    .as("%s of %s at step %d", key, line.clientId, now)
+                    .as("%s of %s at step %d", key, link.clientId, now)
                     .isTrue();
-            holders.put(key, line.connection.id());
+            holders.put(key, link.connection.id());
         }
     }
 
-    /** Takes over into the model what the registry may decide by itself, and sees whether it had a reason. */
+    /** Applies the registry's own decisions to the model, and checks that each was justified. */
     private void follow() {
-        for (; happenedBefore < world.happened.size(); happenedBefore++) {
-            String[] words = world.happened.get(happenedBefore).split(" ", -1);
-            assertThat(words[0]).as("nobody uses an id twice").isNotEqualTo("duplicate");
+        for (; eventsSeen < world.events.size(); eventsSeen++) {
+            String[] words = world.events.get(eventsSeen).split(" ", -1);
+            assertThat(words[0]).as("no id is used twice").isNotEqualTo("duplicate");
             if (words[0].equals("left") && words[3].equals("SILENT")) {
-                silentLeaves++;
-                Line line = silentLine(words[1], words[2]);
-                line.lost.add(words[1]);
-                line.lostStep = now;
-                bequeath(line, words[1]);
+                evictions++;
+                SimulatedConnection link = evictedLink(words[1], words[2]);
+                link.evicted.add(words[1]);
+                link.lostStep = now;
+                transferLocks(link, words[1]);
             } else if (words[0].equals("left") && words[3].equals("EXPIRED")) {
-                for (Line line : List.copyOf(lines)) {
-                    if (!line.connection.isOpen()) {
-                        assertThat(now - line.beatStep).isGreaterThanOrEqualTo(steps(110));
-                        holders.values().removeIf(holder -> holder == line.connection.id());
-                        lines.remove(line);
+                for (SimulatedConnection link : List.copyOf(links)) {
+                    if (!link.connection.isOpen()) {
+                        assertThat(now - link.heartbeatStep).isGreaterThanOrEqualTo(steps(110));
+                        holders.values().removeIf(holder -> holder == link.connection.id());
+                        links.remove(link);
                     }
                 }
             }
         }
-        for (Line line : lines) {
-            if (world.asked.containsKey(line.connection.id())) {
-                line.isAsked = true;
+        for (SimulatedConnection link : links) {
+            if (world.probes.containsKey(link.connection.id())) {
+                link.isProbed = true;
             }
-            boolean isBack = !line.lost.isEmpty()
-                    && line.lost.stream().allMatch(group -> world.clients.member(group, line.connection.id()) != null);
+            boolean isBack = !link.evicted.isEmpty()
+                    && link.evicted.stream()
+                            .allMatch(group -> world.clients.member(group, link.connection.id()) != null);
             if (isBack) {
-                line.lost.clear();
+                link.evicted.clear();
             }
         }
     }
 
-    private Line silentLine(String group, String clientId) {
-        for (Line line : lines) {
-            boolean isGone = world.clients.member(group, line.connection.id()) == null;
-            if (line.clientId.equals(clientId) && line.named.contains(group) && !line.lost.contains(group) && isGone) {
-                assertThat(line.answers).as("%s has never answered", clientId).isTrue();
-                assertThat(now - line.heardStep)
+    private SimulatedConnection evictedLink(String group, String clientId) {
+        for (SimulatedConnection link : links) {
+            boolean isGone = world.clients.member(group, link.connection.id()) == null;
+            if (link.clientId.equals(clientId)
+                    && link.named.contains(group)
+                    && !link.evicted.contains(group)
+                    && isGone) {
+                assertThat(link.respondsToProbes)
+                        .as("%s has never answered", clientId)
+                        .isTrue();
+                assertThat(now - link.lastReadStep)
                         .as("silence of %s at step %d", clientId, now)
                         .isGreaterThanOrEqualTo(LOST_AFTER - 2);
-                return line;
+                return link;
             }
         }
         throw new AssertionError(clientId + " left " + group + " at step " + now + " and was not in it");
@@ -279,10 +285,10 @@ final class SimulatedBroker {
 
     private void check() {
         Map<String, Set<Long>> expected = new TreeMap<>();
-        for (Line line : lines) {
-            for (String group : line.named) {
-                if (!line.lost.contains(group)) {
-                    expected.computeIfAbsent(group, name -> new TreeSet<>()).add(line.connection.id());
+        for (SimulatedConnection link : links) {
+            for (String group : link.named) {
+                if (!link.evicted.contains(group)) {
+                    expected.computeIfAbsent(group, name -> new TreeSet<>()).add(link.connection.id());
                 }
             }
         }
@@ -295,59 +301,63 @@ final class SimulatedBroker {
         assertThat(actual).as("members at step %d", now).isEqualTo(expected);
         assertThat(world.locks.size()).as("locks at step %d", now).isLessThanOrEqualTo(holders.size());
         checks += actual.size();
-        checkSilence();
-        checkNotices(actual);
+        checkEvictions();
+        checkNotifications(actual);
     }
 
-    /** Who said nothing for long enough is gone, unless hardly anybody is heard; who said something is back. */
-    private void checkSilence() {
-        List<Line> members = lines.stream()
-                .filter(line -> line.answers && !line.named.isEmpty() && line.lost.isEmpty())
+    /**
+     * Checks that long-idle clients are evicted unless the broker seems isolated, and that active ones are restored.
+     */
+    private void checkEvictions() {
+        List<SimulatedConnection> members = links.stream()
+                .filter(link -> link.respondsToProbes && !link.named.isEmpty() && link.evicted.isEmpty())
                 .toList();
-        long unheard = members.stream()
-                .filter(line -> now - line.heardStep >= ASKED_AFTER - SCANS - DELAY)
+        long unresponsive = members.stream()
+                .filter(link -> now - link.lastReadStep >= PROBED_AFTER - SCANS - DELAY)
                 .count();
-        if ((members.size() - unheard) * 10 < members.size() && unheard >= 3) {
-            deafStep = now;
+        if ((members.size() - unresponsive) * 10 < members.size() && unresponsive >= 3) {
+            isolatedStep = now;
         }
-        boolean isCalm = now - deafStep > SCANS && now - pausedUntil > LOST_AFTER + SCANS;
-        for (Line line : lines) {
-            int silence = now - line.heardStep;
-            if (isCalm && line.answers && silence > LOST_AFTER + SCANS) {
-                assertThat(line.lost)
-                        .as("%s is silent at step %d", line.clientId, now)
-                        .containsAll(line.named);
+        boolean isCalm = now - isolatedStep > SCANS && now - pausedUntil > LOST_AFTER + SCANS;
+        for (SimulatedConnection link : links) {
+            int silence = now - link.lastReadStep;
+            if (isCalm && link.respondsToProbes && silence > LOST_AFTER + SCANS) {
+                assertThat(link.evicted)
+                        .as("%s is silent at step %d", link.clientId, now)
+                        .containsAll(link.named);
             }
-            if (line.heardStep > line.lostStep && silence > SCANS && now - pausedUntil > SCANS) {
-                assertThat(line.lost)
-                        .as("%s is back at step %d", line.clientId, now)
+            if (link.lastReadStep > link.lostStep && silence > SCANS && now - pausedUntil > SCANS) {
+                assertThat(link.evicted)
+                        .as("%s is back at step %d", link.clientId, now)
                         .isEmpty();
             }
         }
     }
 
-    /** Each member is told after the last change, and not more often than is promised. */
-    private void checkNotices(Map<String, Set<Long>> members) {
+    /** Checks that each member is notified after the last change, and no more often than promised. */
+    private void checkNotifications(Map<String, Set<Long>> members) {
         long millis = world.clock.monotonicNanos() / 1_000_000;
         long window = ClientSettings.DEFAULT.window().toMillis();
         for (String group : List.of("g0", "g1", "g2")) {
             Set<String> present = world.ids(group);
             Set<Long> connections = members.getOrDefault(group, Set.of());
             if (!present.equals(ids.put(group, present))) {
-                owed.put(group, new Owed(millis - 2 * STEP.toMillis(), Set.copyOf(connections)));
+                pending.put(group, new PendingNotification(millis - 2 * STEP.toMillis(), Set.copyOf(connections)));
             }
-            Owed debt = owed.get(group);
-            if (debt != null && millis - debt.millis > 2 * STEP.toMillis() + window && now > pausedUntil + 1) {
-                for (long connection : debt.connections) {
+            PendingNotification notification = pending.get(group);
+            if (notification != null
+                    && millis - notification.millis > 2 * STEP.toMillis() + window
+                    && now > pausedUntil + 1) {
+                for (long connection : notification.connections) {
                     if (connections.contains(connection)) {
-                        List<Long> times = world.told.getOrDefault(connection, List.of());
+                        List<Long> times = world.notified.getOrDefault(connection, List.of());
                         assertThat(times)
                                 .as("notices of %s at step %d", group, now)
                                 .isNotEmpty();
-                        assertThat(times.get(times.size() - 1)).isGreaterThanOrEqualTo(debt.millis);
+                        assertThat(times.get(times.size() - 1)).isGreaterThanOrEqualTo(notification.millis);
                     }
                 }
-                owed.remove(group);
+                pending.remove(group);
             }
         }
     }

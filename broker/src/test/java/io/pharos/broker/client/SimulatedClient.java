@@ -9,47 +9,47 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer's process as stock ones behave: it sends heartbeats, answers questions, and connects anew when it must. */
+/** Simulates an Apache RocketMQ consumer: it sends heartbeats, responds to probes, and reconnects when it must. */
 final class SimulatedClient {
     static final int HEARTBEAT = SimulatedBroker.steps(30);
 
-    /** What a process is up to. */
+    /** The state of the process. */
     enum State {
         LIVE,
         /** It does nothing; its connection is open. */
         FROZEN,
-        /** What it sends does not arrive, and it hears nothing. */
-        CUT,
+        /** It can neither send nor receive. */
+        PARTITIONED,
         DEAD
     }
 
-    /** What is under way to the broker. */
+    /** The kinds of data in flight to the broker. */
     enum Kind {
         HEARTBEAT,
         UNREGISTRATION,
-        ANSWER,
+        PROBE_RESPONSE,
         LOCK,
         END
     }
 
-    /** A piece of it; {@code groups} as they were when it was sent. */
+    /** One item in flight; {@code groups} are those at the time of sending. */
     record Sent(Kind kind, Set<String> groups, boolean isShort, int fingerprint) {}
 
-    /** One of its connections, and what has not arrived yet. */
-    static final class Line {
+    /** One of the client's connections, with the data that has not arrived yet. */
+    static final class SimulatedConnection {
         final FakeConnection connection;
         final String clientId;
-        final Deque<Sent> underWay = new ArrayDeque<>();
+        final Deque<Sent> inFlight = new ArrayDeque<>();
         final Set<String> named = new TreeSet<>();
-        final Set<String> lost = new TreeSet<>();
-        boolean isAsked;
-        boolean answers;
+        final Set<String> evicted = new TreeSet<>();
+        boolean isProbed;
+        boolean respondsToProbes;
         int waited;
-        int heardStep;
+        int lastReadStep;
         int lostStep;
-        int beatStep;
+        int heartbeatStep;
 
-        Line(FakeConnection connection, String clientId) {
+        SimulatedConnection(FakeConnection connection, String clientId) {
             this.connection = connection;
             this.clientId = clientId;
         }
@@ -63,7 +63,7 @@ final class SimulatedClient {
     private int untilStep;
     private int liveStep;
     private int knownFingerprint;
-    private @Nullable Line line;
+    private @Nullable SimulatedConnection link;
     final Set<String> wanted = new TreeSet<>();
     final String name;
     State state = State.LIVE;
@@ -81,10 +81,10 @@ final class SimulatedClient {
         if (state == State.DEAD && next != State.DEAD) {
             return;
         }
-        if (next == State.DEAD && line != null) {
-            // Its kernel says so for it.
+        if (next == State.DEAD && link != null) {
+            // Its kernel closes the connection.
             send(Kind.END, Set.of());
-            line = null;
+            link = null;
         }
         state = next;
         untilStep = broker.now() + steps;
@@ -97,37 +97,37 @@ final class SimulatedClient {
         if (state != State.LIVE) {
             return;
         }
-        if (line == null || !line.connection.isOpen()) {
+        if (link == null || !link.connection.isOpen()) {
             connect();
         } else if (broker.now() % HEARTBEAT == offset) {
-            beat();
+            sendHeartbeat();
         }
-        if (line != null && line.isAsked) {
-            line.isAsked = false;
-            send(Kind.ANSWER, Set.of());
+        if (link != null && link.isProbed) {
+            link.isProbed = false;
+            send(Kind.PROBE_RESPONSE, Set.of());
         }
     }
 
     private void comeBack() {
         if (state == State.DEAD) {
             incarnation++;
-        } else if (state == State.CUT && random.nextBoolean()) {
+        } else if (state == State.PARTITIONED && random.nextBoolean()) {
             reconnect();
         }
         state = State.LIVE;
         liveStep = broker.now();
     }
 
-    /** Whether it has lived long enough to have answered what it was asked. */
+    /** Whether the client has been live for long enough to have responded to any probe. */
     boolean isSettled() {
         return state == State.LIVE && broker.now() - liveStep > SimulatedBroker.steps(2);
     }
 
-    /** It gives its connection up, whose end the broker hears of later, and takes a new one. */
+    /** Drops the connection, which the broker detects later, and opens a new one. */
     void reconnect() {
-        if (line != null) {
+        if (link != null) {
             send(Kind.END, Set.of());
-            line = null;
+            link = null;
         }
         if (state == State.LIVE) {
             connect();
@@ -135,59 +135,59 @@ final class SimulatedClient {
     }
 
     private void connect() {
-        line = broker.accept(name + "-" + incarnation);
+        link = broker.accept(name + "-" + incarnation);
         knownFingerprint = 0;
-        beat();
+        sendHeartbeat();
     }
 
     /** It starts or stops a consumer. */
     void change() {
         String group = broker.someGroup();
-        if (state != State.LIVE || line == null) {
+        if (state != State.LIVE || link == null) {
             return;
         }
         if (wanted.remove(group)) {
             send(Kind.UNREGISTRATION, Set.of(group));
         } else {
             wanted.add(group);
-            beat();
+            sendHeartbeat();
         }
     }
 
     void lock() {
-        if (state == State.LIVE && line != null && !wanted.isEmpty()) {
+        if (state == State.LIVE && link != null && !wanted.isEmpty()) {
             send(Kind.LOCK, Set.of(wanted.iterator().next()));
         }
     }
 
-    private void beat() {
+    private void sendHeartbeat() {
         int fingerprint = isSecondVersion ? 1 + wanted.hashCode() : 0;
         boolean isShort = isSecondVersion && fingerprint == knownFingerprint;
-        if (line != null) {
-            line.underWay.add(new Sent(Kind.HEARTBEAT, new TreeSet<>(wanted), isShort, fingerprint));
+        if (link != null) {
+            link.inFlight.add(new Sent(Kind.HEARTBEAT, new TreeSet<>(wanted), isShort, fingerprint));
         }
     }
 
-    /** The broker answered a heartbeat. */
-    void answered(Line on, Sent beat, boolean wantsMore) {
-        if (on == line && state == State.LIVE) {
-            knownFingerprint = beat.isShort() && wantsMore ? 0 : beat.fingerprint();
+    /** Handles the broker's response to a heartbeat. */
+    void onHeartbeatResponse(SimulatedConnection on, Sent heartbeat, boolean wantsMore) {
+        if (on == link && state == State.LIVE) {
+            knownFingerprint = heartbeat.isShort() && wantsMore ? 0 : heartbeat.fingerprint();
         }
     }
 
     private void send(Kind kind, Set<String> groups) {
-        if (line != null) {
-            line.underWay.add(new Sent(kind, groups, false, 0));
+        if (link != null) {
+            link.inFlight.add(new Sent(kind, groups, false, 0));
         }
     }
 
-    boolean has(Line other) {
-        return line == other;
+    boolean has(SimulatedConnection other) {
+        return link == other;
     }
 
-    static Membership[] memberships(Sent beat) {
-        return beat.groups().stream()
-                .map(group -> beat.isShort()
+    static Membership[] memberships(Sent heartbeat) {
+        return heartbeat.groups().stream()
+                .map(group -> heartbeat.isShort()
                         ? ClientWorld.member(group)
                         : ClientWorld.member(group, Subscription.toTags("t-" + group, "*", 1)))
                 .toArray(Membership[]::new);

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StuckQueuesTest {
-    private static final Duration LOOK = Duration.ofSeconds(15);
+    private static final Duration SCAN_PERIOD = Duration.ofSeconds(15);
 
     private final ClientWorld world = new ClientWorld();
     private final Map<String, String> forbidden = new HashMap<>();
@@ -28,13 +28,13 @@ class StuckQueuesTest {
     private final FakeConnection first = world.connect();
     private final FakeConnection second = world.connect();
 
-    /** Looks for a while, during which some pull. */
-    private void pass(int looks, Runnable pulls) {
-        for (int i = 0; i < looks; i++) {
-            first.hear();
-            second.hear();
+    /** Runs several scans, with the given pulls before each. */
+    private void advance(int scans, Runnable pulls) {
+        for (int i = 0; i < scans; i++) {
+            first.markRead();
+            second.markRead();
             pulls.run();
-            world.clock.advance(LOOK);
+            world.clock.advance(SCAN_PERIOD);
             queues.look();
         }
     }
@@ -42,22 +42,22 @@ class StuckQueuesTest {
     @Test
     void aQueueThatIsPulledIsFineAndOneThatIsNotIsStuckAfterAMinute() {
         world.beat(first, "a", "g");
-        pass(4, () -> queues.pulled("g", "t", 0, first.id()));
+        advance(4, () -> queues.pulled("g", "t", 0, first.id()));
         assertThat(queues.found()).isEmpty();
-        pass(1, () -> queues.pulled("g", "t", 0, first.id()));
+        advance(1, () -> queues.pulled("g", "t", 0, first.id()));
         assertThat(queues.found()).containsExactly(new Stuck("g", "t", 1, 60, "no member has it"));
 
-        pass(1, () -> queues.pulled("g", "t", 1, first.id()));
+        advance(1, () -> queues.pulled("g", "t", 1, first.id()));
         assertThat(queues.found()).isEmpty();
     }
 
     @Test
-    void theReasonIsWhatItsOwnerDoes() {
+    void reasonDescribesTheOwnersActivity() {
         world.beat(first, "a", "g");
         world.beat(second, "b", "g");
         queues.pulled("g", "t", 0, first.id());
         queues.pulled("g", "t", 1, second.id());
-        pass(6, () -> queues.pulled("g", "t", 0, first.id()));
+        advance(6, () -> queues.pulled("g", "t", 0, first.id()));
         assertThat(queues.found())
                 .singleElement()
                 .extracting(Stuck::reason)
@@ -65,7 +65,7 @@ class StuckQueuesTest {
                 .startsWith("its owner, client[b], pulls nothing");
 
         queues.pulled("g", "t", 1, first.id());
-        pass(6, () -> queues.pulled("g", "t", 0, first.id()));
+        advance(6, () -> queues.pulled("g", "t", 0, first.id()));
         assertThat(queues.found())
                 .singleElement()
                 .extracting(Stuck::reason)
@@ -73,7 +73,7 @@ class StuckQueuesTest {
                 .startsWith("its owner, client[a], pulls others");
 
         forbidden.put("g", "the group may not consume it");
-        pass(1, () -> queues.pulled("g", "t", 0, first.id()));
+        advance(1, () -> queues.pulled("g", "t", 0, first.id()));
         assertThat(queues.found()).singleElement().extracting(Stuck::reason).isEqualTo("the group may not consume it");
         assertThat(queues.findings("g"))
                 .singleElement()
@@ -83,11 +83,11 @@ class StuckQueuesTest {
     }
 
     @Test
-    void aRefusalIsTheReasonUntilAPullIsAnswered() {
+    void rejectionIsTheReasonUntilAPullIsServed() {
         world.beat(first, "a", "g");
         queues.pulled("g", "t", 0, first.id());
         queues.refused("made-up", "t", 0, first.id(), "no such group");
-        pass(6, () -> {
+        advance(6, () -> {
             queues.pulled("g", "t", 1, first.id());
             queues.refused("g", "t", 0, first.id(), "the disk is broken");
         });
@@ -98,7 +98,7 @@ class StuckQueuesTest {
         assertThat(queues.pulled()).containsOnlyKeys("g");
 
         queues.pulled("g", "t", 0, first.id());
-        pass(6, () -> queues.pulled("g", "t", 1, first.id()));
+        advance(6, () -> queues.pulled("g", "t", 1, first.id()));
         assertThat(queues.found())
                 .singleElement()
                 .extracting(Stuck::reason)
@@ -107,17 +107,17 @@ class StuckQueuesTest {
     }
 
     @Test
-    void anOwnerThatSaysNothingIsSilent() {
+    void ownerWithoutTrafficIsReportedAsUnresponsive() {
         world.beat(first, "a", "g");
         queues.pulled("g", "t", 0, first.id());
         queues.pulled("g", "t", 1, first.id());
         for (int i = 0; i < 5; i++) {
-            world.clock.advance(LOOK);
+            world.clock.advance(SCAN_PERIOD);
             queues.look();
         }
         assertThat(queues.found())
                 .hasSize(2)
-                .allSatisfy(stuck -> assertThat(stuck.reason()).isEqualTo("its owner, client[a], is silent"));
+                .allSatisfy(stuck -> assertThat(stuck.reason()).isEqualTo("its owner, client[a], is unresponsive"));
     }
 
     @Test
@@ -126,7 +126,7 @@ class StuckQueuesTest {
         world.beat(first, "a", 0, false, broadcast);
         world.beat(second, "b", 0, false, broadcast);
         queues.pulled("all", "t", 0, second.id());
-        pass(6, () -> {
+        advance(6, () -> {
             queues.pulled("all", "t", 0, first.id());
             queues.pulled("all", "t", 1, first.id());
             queues.pulled("all", "t", 1, second.id());
@@ -137,18 +137,18 @@ class StuckQueuesTest {
                 .startsWith("queue[0] of topic[t]")
                 .contains("a member of the broadcast, client[b], pulls others");
 
-        pass(1, () -> queues.refused("all", "t", 0, second.id(), "the disk is broken"));
+        advance(1, () -> queues.refused("all", "t", 0, second.id(), "the disk is broken"));
         assertThat(queues.findings("all")).singleElement().asString().endsWith("the disk is broken");
         assertThat(queues.pulled().get("all"))
-                .as("who had which")
+                .as("the queues by connection")
                 .containsEntry(first.id(), Set.of(new QueueName("t", 0), new QueueName("t", 1)));
     }
 
     @Test
-    void membersThatShareOutTheQueuesOfOthersAreNamedAsTheReason() {
+    void differentSubscriptionsAreReportedAsTheReason() {
         world.beat(first, "a", "g");
         world.beat(second, "b", 0, false, ClientWorld.member("g", Subscription.toTags("other", "*", 1)));
-        pass(6, () -> queues.pulled("g", "t", 0, first.id()));
+        advance(6, () -> queues.pulled("g", "t", 0, first.id()));
         assertThat(queues.found())
                 .singleElement()
                 .extracting(Stuck::reason)
@@ -159,51 +159,51 @@ class StuckQueuesTest {
     @Test
     void timeWithoutMembersDoesNotCount() {
         world.beat(first, "a", "g");
-        pass(1, () -> queues.pulled("g", "t", 0, first.id()));
+        advance(1, () -> queues.pulled("g", "t", 0, first.id()));
         world.close(first);
-        pass(10, () -> {});
+        advance(10, () -> {});
         assertThat(queues.found()).isEmpty();
 
         world.beat(second, "b", "g");
-        pass(4, () -> {});
+        advance(4, () -> {});
         assertThat(queues.found()).isEmpty();
-        pass(1, () -> {});
+        advance(1, () -> {});
         assertThat(queues.found()).hasSize(2);
     }
 
     @Test
-    void whoPullsWhatIsKnownAlsoWhereNothingIsEverStuck() {
-        StuckQueues silent = new StuckQueues(
+    void pullsAreTrackedEvenIfReportingIsDisabled() {
+        StuckQueues unreported = new StuckQueues(
                 world.clients,
                 1_000,
                 Duration.ZERO,
                 new StuckQueues.Rules(topic -> 2, (group, topic) -> null),
                 world.clock);
         world.beat(first, "a", "g");
-        silent.pulled("g", "t", 1, first.id());
-        silent.pulled("gone", "t", 0, second.id());
+        unreported.pulled("g", "t", 1, first.id());
+        unreported.pulled("gone", "t", 0, second.id());
 
         for (int i = 0; i < 10; i++) {
-            world.clock.advance(silent.period());
-            silent.look();
+            world.clock.advance(unreported.period());
+            unreported.look();
         }
 
-        assertThat(silent.found()).isEmpty();
-        assertThat(silent.pulled()).containsOnlyKeys("g");
-        assertThat(silent.pulled().get("g")).containsEntry(first.id(), Set.of(new QueueName("t", 1)));
+        assertThat(unreported.found()).isEmpty();
+        assertThat(unreported.pulled()).containsOnlyKeys("g");
+        assertThat(unreported.pulled().get("g")).containsEntry(first.id(), Set.of(new QueueName("t", 1)));
     }
 
     @Test
     void itIsWrittenOnce() {
         try (LogLines lines = new LogLines(StuckQueues.class.getName())) {
             world.beat(first, "a", "g");
-            pass(10, () -> queues.pulled("g", "t", 0, first.id()));
+            advance(10, () -> queues.pulled("g", "t", 0, first.id()));
             assertThat(lines.of("queue not pulled")).hasSize(1);
         }
     }
 
     @Test
-    void aHeartbeatThatNamesMoreQueuesThanThereIsRoomForCostsNoMoreThanThat() {
+    void trackedQueuesAreLimitedWhateverAHeartbeatNames() {
         StuckQueues few = new StuckQueues(
                 world.clients,
                 20,
@@ -217,10 +217,10 @@ class StuckQueuesTest {
         try (LogLines lines = new LogLines(StuckQueues.class.getName())) {
             for (int i = 0; i < 6; i++) {
                 few.look();
-                world.clock.advance(LOOK);
+                world.clock.advance(SCAN_PERIOD);
             }
-            assertThat(few.found()).as("half of the room").hasSize(10);
-            assertThat(lines.of("too many queues to find all that nobody pulls"))
+            assertThat(few.found()).as("half of the capacity").hasSize(10);
+            assertThat(lines.of("too many queues, the scan for stuck queues is incomplete"))
                     .singleElement()
                     .asString()
                     .contains("lookedAt=[10]");

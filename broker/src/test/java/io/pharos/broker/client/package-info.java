@@ -1,4 +1,4 @@
-/** Tests of who is there. */
+/** Tests of the client registry. */
 @NullMarked
 package io.pharos.broker.client;
 

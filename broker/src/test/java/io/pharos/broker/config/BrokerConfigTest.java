@@ -23,7 +23,7 @@ class BrokerConfigTest {
     private Path folder;
 
     @Test
-    void theDefaultsAreThoseOfTheOriginalAndOurs() throws InvalidConfig {
+    void defaultsAreThoseOfApacheRocketMqAndPharos() throws InvalidConfig {
         BrokerConfig config = BrokerConfig.reader()
                 .systemProperties(Map.of("user.home", "/home/mq", "tls.config.file", ""))
                 .flags(Map.of("brokerName", "a", "brokerIP1", "10.0.0.1"))
@@ -192,7 +192,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void nameServersAreTakenFromWhereTheOriginalTakesThem() throws Exception {
+    void nameServersComeFromTheSameSourcesAsInApacheRocketMq() throws Exception {
         Path file = Files.writeString(folder.resolve("broker.conf"), "namesrvAddr=file:9876\n");
         Map<String, String> variables = Map.of("NAMESRV_ADDR", "environment:9876;other:9876");
 
@@ -224,7 +224,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void theFolderTakesTheCommitLogAlong() throws InvalidConfig {
+    void commitLogMovesWithTheRootDirectory() throws InvalidConfig {
         BrokerConfig moved = BrokerConfig.reader()
                 .flags(Map.of("storePathRootDir", "/data/a"))
                 .build();
@@ -254,8 +254,8 @@ class BrokerConfigTest {
     }
 
     @Test
-    void anOperatorsFileOfTheOriginalStartsAndSaysWhatHasNoEffect() throws Exception {
-        // The file that comes with the original, and what is commonly added to it.
+    void apacheConfigFileIsAcceptedAndUnusedKeysAreReported() throws Exception {
+        // The file that ships with Apache RocketMQ, and common additions.
         Path file = Files.writeString(folder.resolve("broker.conf"), """
                 brokerClusterName = DefaultCluster
                 brokerName = broker-a
@@ -284,7 +284,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void whatWouldSilentlyBeLostKeepsTheBrokerFromStarting() {
+    void settingsThatWouldSilentlyBeLostFailStartup() {
         Map<String, String> flags = Map.of(
                 "brokerRole", "SLAVE",
                 "enableDLegerCommitLog", "true",
@@ -343,7 +343,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void aQueueWhosePullIsHeldIsNotStuck() throws InvalidConfig {
+    void stuckQueueTimeoutMustExceedALongPoll() throws InvalidConfig {
         assertThatThrownBy(() -> BrokerConfig.reader()
                         .flags(Map.of("stuckQueueSeconds", "29"))
                         .build())
@@ -384,7 +384,7 @@ class BrokerConfigTest {
         "bindAddress, nowhere.invalid, bindAddress=nowhere.invalid is not an address",
         "listenPort, 0, listenPort=0: clients know a broker by its port"
     })
-    void whereNobodyCanReachItNoBrokerStarts(String key, String value, String problem) {
+    void unreachableAddressFailsStartup(String key, String value, String problem) {
         assertThatThrownBy(() -> BrokerConfig.reader().flags(Map.of(key, value)).build())
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining(problem);
@@ -408,7 +408,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void secretsAreShownToNobody() throws InvalidConfig {
+    void secretsAreNeverShown() throws InvalidConfig {
         BrokerConfig config = BrokerConfig.reader()
                 .flags(Map.of("innerClientAuthenticationCredentials", "secret", "tls.server.keyPassword", "secret"))
                 .build();

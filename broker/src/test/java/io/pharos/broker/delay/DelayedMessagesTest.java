@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DelayedMessagesTest {
     private static final DelayLevels LEVELS = DelayLevels.parse("1s 10s");
-    private static final WaitingRoom ROOM = new WaitingRoom(LEVELS);
+    private static final WaitingRoom DELAY_MAPPING = new WaitingRoom(LEVELS);
 
     @TempDir
     private Path folder;
@@ -97,7 +97,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void aMessageComesWhenItIsDueAndNotBefore() throws Exception {
+    void messageIsDeliveredWhenItIsDueAndNotBefore() throws Exception {
         send("one", 1);
         send("ten", 2);
         send("now", 0);
@@ -129,7 +129,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void oneWithAZeroInItsPropertiesComesWithoutTheZero() throws Exception {
+    void nulInPropertiesIsRemovedOnDelivery() throws Exception {
         send("one", 1);
         MessagingFixture.zeroKey(folder);
         scheduler.advance(Duration.ofSeconds(1));
@@ -139,7 +139,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void manyThatAreDueTogetherComeInTheirOrder() throws Exception {
+    void messagesDueTogetherAreDeliveredInOrder() throws Exception {
         List<String> sent = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             send("m" + i, 1);
@@ -150,7 +150,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void whatWaitedThroughAStopComesOnceAfterIt() throws Exception {
+    void messagesPendingAtShutdownAreDeliveredOnceAfterTheRestart() throws Exception {
         send("before", 1);
         scheduler.advance(Duration.ofSeconds(1));
         send("during", 1);
@@ -180,7 +180,7 @@ class DelayedMessagesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void progressThatIsAheadOfTheQueuePassesOverNothingThatCameSinceTheStart(boolean crashes) throws Exception {
+    void progressAheadOfTheQueueSkipsNoNewMessage(boolean crashes) throws Exception {
         restart(LEVELS, Map.of(1, 5L));
         List<String> sent = List.of("a", "b", "c", "d", "e", "f", "g");
         for (String body : sent) {
@@ -194,7 +194,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void whatWaitsInALevelThatIsGoneComesAfterTheDelayOfTheLast() throws Exception {
+    void messagesInARemovedLevelUseTheLastDelay() throws Exception {
         topics.put(DelayLevels.TOPIC, 2);
         send("ten", 2);
         restart(DelayLevels.parse("3s"), Map.of());
@@ -207,7 +207,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void noStartDeliversEverythingAgainBecauseAFileIsDamaged() throws Exception {
+    void corruptOffsetFileFailsStartupInsteadOfRedelivering() throws Exception {
         Path file = folder.resolve("other/delayOffset.json");
         Files.createDirectories(file.getParent());
         Files.createFile(file);
@@ -219,7 +219,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void aClockThatWasSetBackMakesNobodyWaitLonger() throws Exception {
+    void backwardClockJumpDelaysNoMessage() throws Exception {
         send("one", 1);
         clock.jumpWallTo(clock.wallMillis() - 3_600_000);
         scheduler.advance(Duration.ofSeconds(1));
@@ -231,14 +231,14 @@ class DelayedMessagesTest {
         topics.remove("T");
         topics.put("U", 4);
         send("lost", 1);
-        store.append(ROOM.enter(message("U", "kept", 1)), false).get();
+        store.append(DELAY_MAPPING.enter(message("U", "kept", 1)), false).get();
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(bodies("T", 3)).isEmpty();
         assertThat(bodies("U", 3)).containsExactly("kept");
     }
 
     @Test
-    void aNewTopicGetsNothingThatWaitedForADeletedOneOfItsNameAlsoAfterARestart() throws Exception {
+    void recreatedTopicGetsNoDelayedMessagesOfTheOldOne() throws Exception {
         send("old", 1);
         send("older", 2);
         store.beginAnew("T");
@@ -255,7 +255,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void aTopicThatWasGivenFewerQueuesMeanwhileGetsTheMessageInOneThatItHas() throws Exception {
+    void messageForARemovedQueueGoesToAnExistingOne() throws Exception {
         send("one", 1);
         topics.put("T", 2);
         scheduler.advance(Duration.ofSeconds(1));
@@ -284,7 +284,7 @@ class DelayedMessagesTest {
     }
 
     private void send(String body, int level) throws Exception {
-        store.append(ROOM.enter(message("T", body, level)), false).get();
+        store.append(DELAY_MAPPING.enter(message("T", body, level)), false).get();
     }
 
     private static Message message(String topic, String body, int level) {

@@ -56,7 +56,7 @@ class GroupsTest {
     }
 
     @Test
-    void theGroupsOfTheToolsAreThereFromTheStart() throws IOException {
+    void toolGroupsExistFromStartup() throws IOException {
         assertThat(groups.find("TOOLS_CONSUMER")).isEqualTo(GroupConfig.of("TOOLS_CONSUMER"));
         assertThat(groups.isSystem("TOOLS_CONSUMER")).isTrue();
         assertThat(groups.isSystem("CID_RMQ_SYS_x")).isTrue();
@@ -98,7 +98,7 @@ class GroupsTest {
     }
 
     @Test
-    void whatCannotBeAGroupIsRefusedByNameAndNothingOfItsListIsTaken() {
+    void invalidGroupIsRejectedWithItsWholeList() {
         GroupConfig good = GroupConfig.of("good");
         assertRefused(
                 () -> groups.putAll(List.of(good, GroupConfig.of("a b"))),
@@ -141,13 +141,13 @@ class GroupsTest {
     }
 
     @Test
-    void aDamagedFileGivesWayToItsLastGoodGenerationAndNoneIsNotTheSameAsNoGroup() throws IOException {
+    void corruptFileFallsBackToItsLastGenerationOrFailsStartup() throws IOException {
         groups.put(group("g", ",\"consumeEnable\":false"));
         log.snapshot();
         files.put(FILE, "{\"subscriptionGroupTable\":{\"g\":");
         assertThat(open(true).find("g")).isEqualTo(group("g", ",\"consumeEnable\":false"));
 
-        files.damageAll();
+        files.corruptAll();
 
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(() -> open(true))
@@ -157,7 +157,7 @@ class GroupsTest {
     }
 
     @Test
-    void aFileOfTheOriginalIsTakenOverAndHandedBackWithAllThatItSaid() throws IOException {
+    void apacheFileIsLoadedAndWrittenBackWithAllItsFields() throws IOException {
         String policy = "\"groupRetryPolicy\":{\"exponentialRetryPolicy\":{\"initial\":5000,\"max\":7200000,"
                 + "\"multiplier\":2},\"type\":\"EXPONENTIAL\"}";
         files.put(
@@ -167,16 +167,16 @@ class GroupsTest {
                         + "\"g\":{\"groupName\":\"g\",\"retryMaxTimes\":3," + policy + ",\"quota\":[1, 2]},"
                         + "\"old\":{\"groupName\":\"old\",\"consumeBroadcastEnable\":false}}}");
 
-        Groups taken = open(true);
+        Groups loaded = open(true);
 
-        assertThat(taken.find("g"))
+        assertThat(loaded.find("g"))
                 .isNotNull()
                 .extracting(GroupConfig::retryMaxTimes)
                 .isEqualTo(3);
-        assertThat(taken.find("old")).isEqualTo(group("old", ",\"consumeBroadcastEnable\":false"));
-        assertThat(taken.mayRead("g", "T")).isFalse();
-        taken.put(group("g", ",\"retryMaxTimes\":4," + policy));
-        taken.setReadable("g", "U", true);
+        assertThat(loaded.find("old")).isEqualTo(group("old", ",\"consumeBroadcastEnable\":false"));
+        assertThat(loaded.mayRead("g", "T")).isFalse();
+        loaded.put(group("g", ",\"retryMaxTimes\":4," + policy));
+        loaded.setReadable("g", "U", true);
         log.snapshot();
         assertThat(files.text(FILE))
                 .contains("\"forbiddenTable\":{\"g\":{\"T\":4,\"U\":2}}")
@@ -186,7 +186,7 @@ class GroupsTest {
     }
 
     @Test
-    void whatAGroupMayNotReadGoesWithTheGroupAndWithTheTopic() throws IOException {
+    void readRestrictionsAreDeletedWithTheGroupOrTheTopic() throws IOException {
         groups.put(GroupConfig.of("g"));
         groups.put(GroupConfig.of("h"));
         assertThat(groups.setReadable("g", "T", false)).isTrue();

@@ -48,7 +48,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What administrators' requests are about, in a folder, behind a dispatcher; only the clients have no sockets. */
+/** The broker state that admin requests work on, in a directory, with a dispatcher. The clients have no sockets. */
 final class AdminFixture implements AutoCloseable {
     private static final Command HEARTBEAT = Command.request(34, 1, ExtFields.EMPTY, Command.NO_BODY);
 
@@ -89,7 +89,7 @@ final class AdminFixture implements AutoCloseable {
                 clock,
                 scheduler,
                 Runnable::run,
-                deaf(),
+                noOpEvents(),
                 new QueueLocks(clock, topic -> null),
                 group -> true);
         BrokerIdentity identity = new BrokerIdentity("c", "b", "127.0.0.1:10911");
@@ -104,8 +104,8 @@ final class AdminFixture implements AutoCloseable {
         dispatcher = new Dispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
-    /** Hears of everything and does nothing. */
-    private static ClientEvents deaf() {
+    /** Ignores all events. */
+    private static ClientEvents noOpEvents() {
         return (ClientEvents) Proxy.newProxyInstance(
                 AdminFixture.class.getClassLoader(),
                 new Class<?>[] {ClientEvents.class},
@@ -113,24 +113,24 @@ final class AdminFixture implements AutoCloseable {
                         method.getReturnType() == void.class ? null : new CompletableFuture<Object>());
     }
 
-    Reply ask(Request request) {
-        return later(request).join();
+    Reply call(Request request) {
+        return callAsync(request).join();
     }
 
-    CompletableFuture<Reply> later(Request request) {
+    CompletableFuture<Reply> callAsync(Request request) {
         return dispatcher
                 .dispatch(peer, Command.request(request.spec().code(), 1, request.toExt(), request.body()))
                 .toCompletableFuture();
     }
 
-    Reply ask(int code) {
+    Reply call(int code) {
         return dispatcher
                 .dispatch(peer, Command.request(code, 1, ExtFields.EMPTY, Command.NO_BODY))
                 .toCompletableFuture()
                 .join();
     }
 
-    /** A client of that number consumes a topic in a group. */
+    /** Registers the client with the given number as a consumer of a topic in a group. */
     FakeConnection join(long client, String group, String topic, String tags) {
         TreeMap<String, Subscription> subscriptions = new TreeMap<>(Map.of(topic, Subscription.toTags(topic, tags, 1)));
         Membership membership = new Membership(

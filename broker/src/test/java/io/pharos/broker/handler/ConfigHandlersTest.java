@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ConfigHandlersTest {
     private final ManualClock clock = new ManualClock();
-    private final LogLimiter noise = new LogLimiter(clock, "updates", Duration.ofSeconds(10), 20);
+    private final LogLimiter logLimiter = new LogLimiter(clock, "updates", Duration.ofSeconds(10), 20);
     private final List<LiveSettings> changes = new ArrayList<>();
 
     @TempDir
@@ -44,18 +44,18 @@ class ConfigHandlersTest {
         config = BrokerConfig.reader()
                 .flags(Map.of("storePathRootDir", folder.toString(), "brokerName", "a"))
                 .build()
-                .inForce(FileOps.system(), noise);
+                .inForce(FileOps.system(), logLimiter);
         config.onChange(changes::add);
         RequestTable.Builder table = RequestTable.builder();
         new ConfigHandlers(config, () -> CompletableFuture.completedFuture(null)).enter(table, Runnable::run);
-        dispatcher = new Dispatcher(table.build(), noise);
+        dispatcher = new Dispatcher(table.build(), logLimiter);
     }
 
     @Test
-    void theConfigurationIsAnsweredAsSortedLinesWithAVersionThatMoves() {
-        Reply before = ask(new GetBrokerConfig());
+    void configIsReturnedAsSortedLinesWithAChangingVersion() {
+        Reply before = call(new GetBrokerConfig());
         update("maxMessageSize=1000");
-        Reply after = ask(new GetBrokerConfig());
+        Reply after = call(new GetBrokerConfig());
 
         assertThat(before.ext().get("version")).isEqualTo("{\"counter\":0,\"stateVersion\":0,\"timestamp\":0}");
         assertThat(after.ext().get("version")).isEqualTo("{\"counter\":1,\"stateVersion\":0,\"timestamp\":0}");
@@ -66,9 +66,9 @@ class ConfigHandlersTest {
 
     @Test
     void writesAreStoppedAtTheSourceAndStayStoppedAfterARestart() throws Exception {
-        Reply answer = update("brokerPermission=4\n");
+        Reply response = update("brokerPermission=4\n");
 
-        assertThat(answer.code()).isZero();
+        assertThat(response.code()).isZero();
         assertThat(changes).extracting(LiveSettings::brokerPermission).containsExactly(4);
         start();
         assertThat(config.live().brokerPermission()).isEqualTo(4);
@@ -77,7 +77,7 @@ class ConfigHandlersTest {
     }
 
     @Test
-    void messagesAreKeptForAsLongAsIsSaidNow() {
+    void retentionFollowsUpdates() {
         update("fileReservedTime=5\ndeleteWhen=1;2");
 
         assertThat(config.live().retention().keep()).isEqualTo(Duration.ofHours(5));
@@ -85,7 +85,7 @@ class ConfigHandlersTest {
     }
 
     @Test
-    void whatIsSaidAgainIsNoChange() {
+    void repeatedUpdateIsNoChange() {
         update("brokerPermission=4");
         update("brokerPermission=4");
 
@@ -130,17 +130,17 @@ class ConfigHandlersTest {
     }
 
     private void refused(String text, int code, String remark) {
-        Reply answer = update(text);
-        assertThat(answer.remark()).isEqualTo(remark);
-        assertThat(answer.code()).isEqualTo(code);
+        Reply response = update(text);
+        assertThat(response.remark()).isEqualTo(remark);
+        assertThat(response.code()).isEqualTo(code);
         assertThat(changes).isEmpty();
     }
 
     private Reply update(String text) {
-        return ask(new UpdateBrokerConfig(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
+        return call(new UpdateBrokerConfig(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
 
-    private Reply ask(Request request) {
+    private Reply call(Request request) {
         Command command = Command.request(request.spec().code(), 1, request.toExt(), request.body());
         return dispatcher
                 .dispatch(new FakeConnection(1, clock), command)
@@ -148,7 +148,7 @@ class ConfigHandlersTest {
                 .join();
     }
 
-    private static String text(Reply answer) {
-        return StandardCharsets.UTF_8.decode(answer.body().duplicate()).toString();
+    private static String text(Reply response) {
+        return StandardCharsets.UTF_8.decode(response.body().duplicate()).toString();
     }
 }

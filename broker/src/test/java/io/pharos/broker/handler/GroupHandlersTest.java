@@ -48,11 +48,11 @@ class GroupHandlersTest {
     }
 
     @Test
-    void aGroupIsMadeChangedAndShownAndEachChangeLeavesALineOfWhoDidIt() {
+    void groupIsCreatedChangedAndShownAndEachChangeIsAudited() {
         try (LogLines audit = new LogLines("audit")) {
-            broker.ask(new CreateGroup(GroupConfig.of("g")));
-            broker.ask(new CreateGroups(List.of(group("g", ",\"retryMaxTimes\":3"), GroupConfig.of("g"))));
-            broker.ask(new CreateGroup(group("g", ",\"consumeEnable\":false")));
+            broker.call(new CreateGroup(GroupConfig.of("g")));
+            broker.call(new CreateGroups(List.of(group("g", ",\"retryMaxTimes\":3"), GroupConfig.of("g"))));
+            broker.call(new CreateGroup(group("g", ",\"consumeEnable\":false")));
 
             assertThat(audit.of("group"))
                     .containsExactly(
@@ -65,20 +65,20 @@ class GroupHandlersTest {
                             "group changed what=[g] peer=[10.0.0.9:10001] credential=[none]"
                                     + " before=[consumeEnable=true] after=[consumeEnable=false]");
         }
-        assertThat(GroupConfig.decode(broker.ask(new GetGroupConfig("g")).body()))
+        assertThat(GroupConfig.decode(broker.call(new GetGroupConfig("g")).body()))
                 .isEqualTo(group("g", ",\"consumeEnable\":false"));
     }
 
     @Test
     void aQueryCreatesAGroupOnlyWithAutomaticCreation() {
-        assertThat(GroupConfig.decode(broker.ask(new GetGroupConfig("new")).body()))
+        assertThat(GroupConfig.decode(broker.call(new GetGroupConfig("new")).body()))
                 .isEqualTo(GroupConfig.of("new"));
         assertThat(broker.groups.contains("new")).isTrue();
         broker.groups.autoCreate(false);
-        assertRefused(broker.ask(new GetGroupConfig("no")), 26, "No group in this broker: [no]");
+        assertRefused(broker.call(new GetGroupConfig("no")), 26, "No group in this broker: [no]");
         assertThat(broker.groups.find("no")).isNull();
         assertRefused(
-                broker.ask(new CreateGroup(GroupConfig.of("a b"))),
+                broker.call(new CreateGroup(GroupConfig.of("a b"))),
                 29,
                 "group [a b] may only have the characters a-z A-Z 0-9 % | _ -");
     }
@@ -89,7 +89,7 @@ class GroupHandlersTest {
         broker.groups.put(GroupConfig.of("g"));
         broker.offsets.commit("g", "T", 0, 5);
 
-        assertThat(broker.ask(new DeleteGroup("g", false))).isEqualTo(Reply.OK);
+        assertThat(broker.call(new DeleteGroup("g", false))).isEqualTo(Reply.OK);
 
         assertThat(broker.groups.find("g")).isNull();
         assertThat(broker.offsets.find("g", "T", 0)).hasValue(5);
@@ -110,7 +110,7 @@ class GroupHandlersTest {
         broker.send("%RETRY%g", 0, "failed", "a");
         broker.send("%DLQ%g", 0, "dead", "a");
 
-        assertThat(broker.ask(new DeleteGroup("g", true))).isEqualTo(Reply.OK);
+        assertThat(broker.call(new DeleteGroup("g", true))).isEqualTo(Reply.OK);
 
         assertThat(broker.groups.find("g")).isNull();
         assertThat(broker.offsets.topicsOf("g")).isEmpty();
@@ -119,22 +119,22 @@ class GroupHandlersTest {
                 .doesNotContainKeys("%RETRY%g", "%RETRY%g+T")
                 .containsKeys("%RETRY%g2", "%DLQ%g");
         assertThat(broker.store.topics()).as("dead letters are for people").containsExactly("%DLQ%g");
-        assertThat(broker.ask(new DeleteGroup("g", true))).isEqualTo(Reply.OK);
+        assertThat(broker.call(new DeleteGroup("g", true))).isEqualTo(Reply.OK);
     }
 
     @Test
-    void whoDeletesAGroupThatIsInUseHearsThatItComesBack() {
+    void deletingAGroupInUseWarnsThatItWillBeRecreated() {
         broker.groups.put(GroupConfig.of("g"));
         broker.join(7, "g", "T", "*");
 
-        Reply answer = broker.ask(new DeleteGroup("g", true));
+        Reply response = broker.call(new DeleteGroup("g", true));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.remark())
+        assertThat(response.code()).isZero();
+        assertThat(response.remark())
                 .isEqualTo("1 consumers of the group are online and will create it again; stop them first, or set"
                         + " autoCreateSubscriptionGroup=false");
         assertRefused(
-                broker.ask(new DeleteGroup("TOOLS_CONSUMER", true)),
+                broker.call(new DeleteGroup("TOOLS_CONSUMER", true)),
                 29,
                 "group [TOOLS_CONSUMER] is a system group and cannot be deleted");
     }
@@ -144,31 +144,31 @@ class GroupHandlersTest {
         broker.groups.put(GroupConfig.of("g"));
         String readable = "{\"group\":\"g\",\"readable\":true,\"topic\":\"TBW102\"}";
 
-        assertThat(text(broker.ask(new GroupForbidden("g", "TBW102", null)))).isEqualTo(readable);
+        assertThat(text(broker.call(new GroupForbidden("g", "TBW102", null)))).isEqualTo(readable);
         try (LogLines audit = new LogLines("audit")) {
-            assertThat(text(broker.ask(new GroupForbidden("g", "TBW102", false))))
+            assertThat(text(broker.call(new GroupForbidden("g", "TBW102", false))))
                     .isEqualTo(readable.replace("true", "false"));
             assertThat(broker.groups.mayRead("g", "TBW102")).isFalse();
-            assertThat(text(broker.ask(new GroupForbidden("g", "TBW102", true))))
+            assertThat(text(broker.call(new GroupForbidden("g", "TBW102", true))))
                     .isEqualTo(readable);
             assertThat(audit.of("group's read permission changed what=[g of topic TBW102]"))
                     .hasSize(2);
         }
-        assertRefused(broker.ask(new GroupForbidden("g", "no", false)), 17, "topic[no] not exist");
-        assertRefused(broker.ask(new GroupForbidden("no", "TBW102", false)), 26, "No group in this broker: [no]");
+        assertRefused(broker.call(new GroupForbidden("g", "no", false)), 17, "topic[no] not exist");
+        assertRefused(broker.call(new GroupForbidden("no", "TBW102", false)), 26, "No group in this broker: [no]");
     }
 
     @Test
-    void allGroupsAreTold() {
+    void allGroupsAreListed() {
         broker.groups.put(GroupConfig.of("g"));
         broker.groups.setReadable("g", "TBW102", false);
 
-        Reply whole = broker.ask(new GetAllGroupConfig(TablePage.WHOLE));
-        Reply page = broker.ask(new GetAllGroupConfig(new TablePage(0, 2, null)));
+        Reply all = broker.call(new GetAllGroupConfig(TablePage.WHOLE));
+        Reply page = broker.call(new GetAllGroupConfig(new TablePage(0, 2, null)));
 
-        assertThat(whole.ext().get("totalGroupNum"))
+        assertThat(all.ext().get("totalGroupNum"))
                 .isEqualTo(Integer.toString(broker.groups.all().size()));
-        assertThat(GroupTable.decode(whole.body())).isEqualTo(broker.groups.table());
+        assertThat(GroupTable.decode(all.body())).isEqualTo(broker.groups.table());
         GroupTable two = GroupTable.decode(page.body());
         assertThat(two.groups()).hasSize(2);
         assertThat(two.forbidden()).isEmpty();
@@ -181,6 +181,6 @@ class GroupHandlersTest {
         broker.join(7, "here", "T", "*");
         broker.join(8, "elsewhere", "U", "*");
 
-        assertThat(text(broker.ask(new QueryTopicConsumeByWho("T")))).isEqualTo("{\"groupList\":[\"away\",\"here\"]}");
+        assertThat(text(broker.call(new QueryTopicConsumeByWho("T")))).isEqualTo("{\"groupList\":[\"away\",\"here\"]}");
     }
 }

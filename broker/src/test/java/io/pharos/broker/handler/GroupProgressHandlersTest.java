@@ -57,12 +57,12 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("G", "T", 0, 42);
         broker.offsets.pulled("G", "T", 0, 0, 50);
 
-        assertThat(text(broker.ask(new GetConsumeStats("G", null, null))))
+        assertThat(text(broker.call(new GetConsumeStats("G", null, null))))
                 .isEqualTo("{\"consumeTps\":0.25,\"offsetTable\":{" + QUEUE_0
                         + ":{\"brokerOffset\":100,\"consumerOffset\":42,\"lastTimestamp\":410,\"pullOffset\":50},"
                         + QUEUE_1
                         + ":{\"brokerOffset\":0,\"consumerOffset\":0,\"lastTimestamp\":0,\"pullOffset\":0}}}");
-        assertThat(text(broker.ask(new GetConsumeStats("none", "", ""))))
+        assertThat(text(broker.call(new GetConsumeStats("none", "", ""))))
                 .isEqualTo("{\"consumeTps\":0.0,\"offsetTable\":{}}");
     }
 
@@ -81,7 +81,7 @@ class GroupProgressHandlersTest {
     }
 
     private Set<String> topics(GetConsumeStats request) {
-        ConsumeStats stats = ConsumeStats.decode(broker.ask(request).body());
+        ConsumeStats stats = ConsumeStats.decode(broker.call(request).body());
         return stats.queues().keySet().stream().map(MessageQueue::topic).collect(Collectors.toSet());
     }
 
@@ -92,9 +92,9 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("G", "U", 0, 4);
 
         BrokerConsumeStats all = BrokerConsumeStats.decode(
-                broker.ask(new GetBrokerConsumeStats(false)).body());
+                broker.call(new GetBrokerConsumeStats(false)).body());
         BrokerConsumeStats ordered = BrokerConsumeStats.decode(
-                broker.ask(new GetBrokerConsumeStats(true)).body());
+                broker.call(new GetBrokerConsumeStats(true)).body());
 
         assertThat(all.brokerAddr()).isEqualTo("10.0.0.1:10911");
         assertThat(all.groups().get("G")).hasSize(2);
@@ -120,12 +120,12 @@ class GroupProgressHandlersTest {
                 .isEqualTo(new ConsumeTimeSpans.Span(new MessageQueue("T", "b", 0), 100, 990, 100, 5000 - 100));
         broker.offsets.commit("G", "T", 0, 100);
         assertThat(spans("T", "G").spans().get(0).delayMillis()).isZero();
-        assertRefused(broker.ask(new QueryConsumeTimeSpan("no", "G")), 17, "topic[no] not exist");
+        assertRefused(broker.call(new QueryConsumeTimeSpan("no", "G")), 17, "topic[no] not exist");
     }
 
     private ConsumeTimeSpans spans(String topic, String group) {
         return ConsumeTimeSpans.decode(
-                broker.ask(new QueryConsumeTimeSpan(topic, group)).body());
+                broker.call(new QueryConsumeTimeSpan(topic, group)).body());
     }
 
     @Test
@@ -135,11 +135,11 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("old", "T", 0, 3);
         broker.offsets.commit("old", "T", 1, 0);
 
-        assertThat(text(broker.ask(new QueryCorrectionOffset(null, "none", "T"))))
+        assertThat(text(broker.call(new QueryCorrectionOffset(null, "none", "T"))))
                 .isEqualTo("{\"correctionOffsets\":{0:30,1:0}}");
-        assertThat(text(broker.ask(new QueryCorrectionOffset("H,", "H", "T"))))
+        assertThat(text(broker.call(new QueryCorrectionOffset("H,", "H", "T"))))
                 .isEqualTo("{\"correctionOffsets\":{0:9223372036854775807,1:0}}");
-        assertThat(text(broker.ask(new QueryCorrectionOffset("H,G,old", "old", "T"))))
+        assertThat(text(broker.call(new QueryCorrectionOffset("H,G,old", "old", "T"))))
                 .isEqualTo("{\"correctionOffsets\":{}}");
 
         assertThat(broker.offsets.find("H", "T", 0)).hasValue(30);
@@ -151,18 +151,18 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("G", "U", 0, 4);
         broker.offsets.commit("G", "T", 0, 42);
 
-        assertThat(text(broker.ask(new QueryTopicsByConsumer("G"))))
+        assertThat(text(broker.call(new QueryTopicsByConsumer("G"))))
                 .isEqualTo("{\"brokerAddr\":\"10.0.0.1:10911\",\"topicList\":[\"T\",\"U\"]}");
-        assertThat(text(broker.ask(new QueryTopicsByConsumer("none")))).contains("\"topicList\":[]");
+        assertThat(text(broker.call(new QueryTopicsByConsumer("none")))).contains("\"topicList\":[]");
     }
 
     @Test
     void aResetByTimeMovesAllQueuesOfAnOfflineGroupAndIsOnDisk() throws Exception {
         broker.offsets.commit("G", "T", 0, 90);
 
-        Reply answer = broker.ask(new InvokeBrokerToResetOffset("G", "T", -1, null, 205, true));
+        Reply response = broker.call(new InvokeBrokerToResetOffset("G", "T", -1, null, 205, true));
 
-        assertThat(text(answer)).isEqualTo("{\"offsetTable\":{" + QUEUE_0 + ":21," + QUEUE_1 + ":0}}");
+        assertThat(text(response)).isEqualTo("{\"offsetTable\":{" + QUEUE_0 + ":21," + QUEUE_1 + ":0}}");
         broker.log.snapshot();
         assertThat(Files.readString(folder.resolve("consumerOffset.json")))
                 .contains("\"offsetTable\":{\"T@G\":{0:21,1:0}}", "\"resetOffsetTable\":{\"T@G\":{\"0\":21,\"1\":0}}");
@@ -172,12 +172,12 @@ class GroupProgressHandlersTest {
     }
 
     @Test
-    void resetsAndCopiesAreOnTheTrailOfWhatOperatorsChange() {
+    void resetsAndCopiesAreAudited() {
         broker.offsets.commit("G", "T", 0, 90);
         try (LogLines audit = new LogLines("audit")) {
-            broker.ask(new InvokeBrokerToResetOffset("G", "T", 0, 77L, -1, false));
-            broker.ask(new CloneGroupOffset("G", "new", "T", true));
-            broker.ask(new CloneGroupOffset("none", "new", "T", true));
+            broker.call(new InvokeBrokerToResetOffset("G", "T", 0, 77L, -1, false));
+            broker.call(new CloneGroupOffset("G", "new", "T", true));
+            broker.call(new CloneGroupOffset("none", "new", "T", true));
             assertThat(audit.of("offsets"))
                     .hasSize(2)
                     .first(STRING)
@@ -191,7 +191,7 @@ class GroupProgressHandlersTest {
 
     @Test
     void aResetGoesToTheEndForNegativeTimesAndForwardWithoutForce() {
-        assertThat(text(broker.ask(new InvokeBrokerToResetOffset("G", "T", -1, null, -1, false))))
+        assertThat(text(broker.call(new InvokeBrokerToResetOffset("G", "T", -1, null, -1, false))))
                 .contains(QUEUE_0 + ":100", QUEUE_1 + ":0");
     }
 
@@ -199,36 +199,36 @@ class GroupProgressHandlersTest {
     void aResetOfOneQueueGoesByTheOffsetAndLeavesTheOthers() {
         broker.offsets.commit("G", "T", 1, 0);
 
-        assertThat(text(broker.ask(new InvokeBrokerToResetOffset("G", "T", 0, 77L, -1, false))))
+        assertThat(text(broker.call(new InvokeBrokerToResetOffset("G", "T", 0, 77L, -1, false))))
                 .isEqualTo("{\"offsetTable\":{" + QUEUE_0 + ":77}}");
-        assertThat(text(broker.ask(new InvokeBrokerToResetOffset("G", "T", 0, -1L, 300, false))))
+        assertThat(text(broker.call(new InvokeBrokerToResetOffset("G", "T", 0, -1L, 300, false))))
                 .isEqualTo("{\"offsetTable\":{" + QUEUE_0 + ":30}}");
         assertThat(broker.offsets.of("G", "T")).isEqualTo(Map.of(0, 30L, 1, 0L));
         assertThat(broker.offsets.findReset("G", "T", 1)).isEmpty();
     }
 
     @Test
-    void aResetThatMakesNoSenseIsRefusedByNameAndChangesNothing() {
+    void invalidResetIsRejectedAndChangesNothing() {
         broker.offsets.commit("G", "T", 0, 90);
 
         assertRefused(
-                broker.ask(new InvokeBrokerToResetOffset("G", "no", -1, null, 1, false)),
+                broker.call(new InvokeBrokerToResetOffset("G", "no", -1, null, 1, false)),
                 17,
                 "Topic no does not exist");
         assertRefused(
-                broker.ask(new InvokeBrokerToResetOffset("no", "T", -1, null, 1, false)),
+                broker.call(new InvokeBrokerToResetOffset("no", "T", -1, null, 1, false)),
                 26,
                 "Group no does not exist");
         assertRefused(
-                broker.ask(new InvokeBrokerToResetOffset("G", "T", 0, 101L, 1, false)),
+                broker.call(new InvokeBrokerToResetOffset("G", "T", 0, 101L, 1, false)),
                 1,
                 "Target offset 101 not in consume queue range [10-100]");
         assertRefused(
-                broker.ask(new InvokeBrokerToResetOffset("G", "T", 0, 9L, 1, false)),
+                broker.call(new InvokeBrokerToResetOffset("G", "T", 0, 9L, 1, false)),
                 1,
                 "Target offset 9 not in consume queue range [10-100]");
         assertRefused(
-                broker.ask(new InvokeBrokerToResetOffset("G", "T", 5, 0L, 1, false)),
+                broker.call(new InvokeBrokerToResetOffset("G", "T", 5, 0L, 1, false)),
                 29,
                 "queueId[5] refused: topic[T] has 2 queues to read from, from 0");
         assertThat(broker.offsets.of("G", "T")).isEqualTo(Map.of(0, 90L));
@@ -240,9 +240,9 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("G", "T", 0, 90);
         broker.log.store().log().fence("no master");
 
-        Reply answer = broker.ask(new InvokeBrokerToResetOffset("G", "T", -1, null, 205, true));
+        Reply response = broker.call(new InvokeBrokerToResetOffset("G", "T", -1, null, 205, true));
 
-        assertRefused(answer, 14, "change not stored: no master");
+        assertRefused(response, 14, "change not stored: no master");
         assertThat(broker.offsets.find("G", "T", 0)).hasValue(90);
     }
 
@@ -251,10 +251,10 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("G", "T", 0, 42);
         broker.offsets.commit("G", "U", 0, 4);
 
-        Reply answer = broker.ask(new CloneGroupOffset("G", "new", null, true));
+        Reply response = broker.call(new CloneGroupOffset("G", "new", null, true));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.remark()).isEqualTo("2 offsets copied, topics checked: 2");
+        assertThat(response.code()).isZero();
+        assertThat(response.remark()).isEqualTo("2 offsets copied, topics checked: 2");
         assertThat(broker.offsets.of("new", "T")).isEqualTo(Map.of(0, 42L));
         assertThat(broker.offsets.of("new", "U")).isEqualTo(Map.of(0, 4L));
     }
@@ -264,11 +264,11 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("G", "T", 0, 42);
         broker.online.put("G", Set.of("U"));
 
-        assertThat(broker.ask(new CloneGroupOffset("G", "new", "T", false)).remark())
+        assertThat(broker.call(new CloneGroupOffset("G", "new", "T", false)).remark())
                 .isEqualTo("0 offsets copied, topics checked: 0");
-        assertThat(broker.ask(new CloneGroupOffset("G", "new", "T", true)).remark())
+        assertThat(broker.call(new CloneGroupOffset("G", "new", "T", true)).remark())
                 .isEqualTo("1 offsets copied, topics checked: 1");
-        assertRefused(broker.ask(new CloneGroupOffset("G", "new", "no", true)), 17, "topic[no] not exist");
+        assertRefused(broker.call(new CloneGroupOffset("G", "new", "no", true)), 17, "topic[no] not exist");
     }
 
     @Test
@@ -276,8 +276,8 @@ class GroupProgressHandlersTest {
         broker.offsets.commit("G", "T", 0, 42);
         broker.queues.breakDown();
 
-        assertThat(broker.ask(new GetConsumeStats("G", null, null)).code()).isEqualTo(1);
-        assertThat(broker.ask(new InvokeBrokerToResetOffset("G", "T", -1, null, 5, true))
+        assertThat(broker.call(new GetConsumeStats("G", null, null)).code()).isEqualTo(1);
+        assertThat(broker.call(new InvokeBrokerToResetOffset("G", "T", -1, null, 5, true))
                         .code())
                 .isEqualTo(1);
         assertThat(broker.offsets.find("G", "T", 0)).hasValue(42);

@@ -75,7 +75,7 @@ class MessageHandlersTest {
                 .join();
     }
 
-    private Reply ask(Request request) {
+    private Reply call(Request request) {
         Command command = Command.request(request.spec().code(), 1, request.toExt(), request.body());
         return dispatcher
                 .dispatch(new FakeConnection(1, clock), command)
@@ -99,22 +99,22 @@ class MessageHandlersTest {
         return bodies;
     }
 
-    private static QueryMessage query(String key, int most) {
-        return new QueryMessage("T", key, most, 0, Long.MAX_VALUE, null, null, false);
+    private static QueryMessage query(String key, int maxResults) {
+        return new QueryMessage("T", key, maxResults, 0, Long.MAX_VALUE, null, null, false);
     }
 
     @Test
-    void theNewestMessagesWithAKeyAreGivenInTheOrderOfTheLog() {
+    void newestMessagesWithAKeyAreReturnedInLogOrder() {
         for (int i = 0; i < 4; i++) {
             Appended unused = store("m" + i, Map.of("KEYS", "a b" + i, "TAGS", "t" + i % 2));
         }
         Appended last = store("m4", Map.of("KEYS", "a b4", "TAGS", "t0"));
-        Reply reply = ask(query("a", 3));
+        Reply reply = call(query("a", 3));
         assertThat(bodies(reply)).containsExactly("m2", "m3", "m4");
         assertThat(QueryMessage.Answer.from(reply.ext()))
                 .isEqualTo(new QueryMessage.Answer(clock.wallMillis(), last.physicalOffset(0)));
-        assertThat(bodies(ask(query("b1", 3)))).containsExactly("m1");
-        assertThat(bodies(ask(new QueryMessage("T", "t0", 9, 0, Long.MAX_VALUE, "T", "", false))))
+        assertThat(bodies(call(query("b1", 3)))).containsExactly("m1");
+        assertThat(bodies(call(new QueryMessage("T", "t0", 9, 0, Long.MAX_VALUE, "T", "", false))))
                 .containsExactly("m0", "m2", "m4");
     }
 
@@ -124,24 +124,24 @@ class MessageHandlersTest {
         Appended one = store("one", Map.of("KEYS", "Aa"));
         Appended other = store("other", Map.of("KEYS", "BB"));
         assertThat(one.physicalOffset(0)).isLessThan(other.physicalOffset(0));
-        assertThat(bodies(ask(query("Aa", 9)))).containsExactly("one");
-        assertThat(bodies(ask(query("BB", 9)))).containsExactly("other");
+        assertThat(bodies(call(query("Aa", 9)))).containsExactly("one");
+        assertThat(bodies(call(query("BB", 9)))).containsExactly("other");
     }
 
     @Test
-    void noMoreAreGivenThanTheBrokerAllows() {
+    void resultsAreLimitedByTheBroker() {
         for (int i = 0; i < 60; i++) {
             Appended unused = store("m" + i, Map.of("KEYS", "a"));
         }
-        assertThat(bodies(ask(query("a", 1000)))).hasSize(50).startsWith("m10").endsWith("m59");
+        assertThat(bodies(call(query("a", 1000)))).hasSize(50).startsWith("m10").endsWith("m59");
     }
 
     @Test
-    void byAUniqueKeyThirtyTwoAreLookedForWhateverIsAsked() {
+    void queryByUniqueKeyReturnsUpToThirtyTwoWhateverIsRequested() {
         for (int i = 0; i < 40; i++) {
             Appended unused = store("m" + i, Map.of("UNIQ_KEY", "u"));
         }
-        assertThat(bodies(ask(new QueryMessage("T", "u", 1, 0, Long.MAX_VALUE, null, null, true))))
+        assertThat(bodies(call(new QueryMessage("T", "u", 1, 0, Long.MAX_VALUE, null, null, true))))
                 .hasSize(32)
                 .startsWith("m8")
                 .endsWith("m39");
@@ -153,19 +153,19 @@ class MessageHandlersTest {
         for (int i = 0; i < 5; i++) {
             Appended unused = store("m" + i, Map.of("KEYS", "a"));
         }
-        assertThat(bodies(ask(new QueryMessage("T", "a", 32, before + 20_000, before + 40_000, null, null, false))))
+        assertThat(bodies(call(new QueryMessage("T", "a", 32, before + 20_000, before + 40_000, null, null, false))))
                 .containsExactly("m1", "m2", "m3");
-        assertNotFound(ask(new QueryMessage("T", "a", 32, before, before + 9_999, null, null, false)));
+        assertNotFound(call(new QueryMessage("T", "a", 32, before, before + 9_999, null, null, false)));
     }
 
     @Test
-    void aKeyThatNoMessageHasIsRefusedAsTheOriginalDoes() {
-        assertNotFound(ask(query("a", 32)));
+    void unknownKeyGetsApacheRocketMqsError() {
+        assertNotFound(call(query("a", 32)));
         Appended unused = store("m", Map.of("KEYS", "a"));
-        assertNotFound(ask(query("b", 32)));
-        assertNotFound(ask(query("a", 0)));
-        assertNotFound(ask(query("a", -1)));
-        assertNotFound(ask(new QueryMessage("other", "a", 32, 0, Long.MAX_VALUE, null, null, false)));
+        assertNotFound(call(query("b", 32)));
+        assertNotFound(call(query("a", 0)));
+        assertNotFound(call(query("a", -1)));
+        assertNotFound(call(new QueryMessage("other", "a", 32, 0, Long.MAX_VALUE, null, null, false)));
     }
 
     private static void assertNotFound(Reply reply) {
@@ -178,10 +178,10 @@ class MessageHandlersTest {
     void aMessageIsSeenByItsOffsetInTheLog() {
         Appended first = store("one", Map.of());
         Appended second = store("two", Map.of());
-        Reply reply = ask(new ViewMessageById("T", second.physicalOffset(0)));
+        Reply reply = call(new ViewMessageById("T", second.physicalOffset(0)));
         assertThat(bodies(reply)).containsExactly("two");
         assertThat(reply.ext()).isEqualTo(ExtFields.EMPTY);
-        assertThat(bodies(ask(new ViewMessageById(null, first.physicalOffset(0)))))
+        assertThat(bodies(call(new ViewMessageById(null, first.physicalOffset(0)))))
                 .containsExactly("one");
     }
 
@@ -189,7 +189,7 @@ class MessageHandlersTest {
     void bytesThatAreNoMessageAreNotShown() {
         Appended stored = store("one", Map.of());
         for (long offset : new long[] {-1, stored.physicalOffset(0) + 1, store.logEnd(), Long.MAX_VALUE}) {
-            Reply reply = ask(new ViewMessageById("T", offset));
+            Reply reply = call(new ViewMessageById("T", offset));
             assertThat(reply.code()).isEqualTo(1);
             assertThat(reply.remark()).isEqualTo("can not find message by the offset, " + offset);
         }

@@ -40,7 +40,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** The handlers of offsets and queues behind a dispatcher, over a table in a folder. All runs on the test's thread. */
+/**
+ * The offset and queue handlers with a dispatcher, over a table in a directory. Everything runs on the test's thread.
+ */
 final class OffsetFixture implements Directory, Rates, AutoCloseable {
     final ManualClock clock = new ManualClock();
     final ManualScheduler scheduler = new ManualScheduler(clock);
@@ -63,14 +65,14 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
     boolean adminIsFull;
     boolean lookupsAreFull;
 
-    /** Requests that were handed over because they look into queues. */
+    /** The number of requests that were handed to the lookup pool. */
     int lookups;
 
     private final Dispatcher dispatcher;
     private final Connection peer = new Peer();
 
     OffsetFixture(Path folder) throws IOException {
-        LogLimiter noise = new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20);
+        LogLimiter logLimiter = new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20);
         offsets = Offsets.open(folder.resolve("consumerOffset.json"), FileOps.system(), queues, clock, Long.MAX_VALUE);
         log = new MasterLog(folder.resolve("tables"), clock);
         log.start(() -> log.attach(offsets));
@@ -83,13 +85,13 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
             }
             task.run();
         };
-        new OffsetHandlers(offsets, queues, this, noise, scheduler, clients).enter(table, this::lookUp, admin);
+        new OffsetHandlers(offsets, queues, this, logLimiter, scheduler, clients).enter(table, this::lookUp, admin);
         new QueueHandlers(queues, this, reports).enter(table, this::lookUp, admin);
         new GroupProgressHandlers(
                         offsets, new Resetter(offsets, queues, (group, name, ids) -> {}), reports, this, identity)
                 .enter(table, admin);
         new StatsHandlers(statistics).enter(table, admin);
-        dispatcher = new Dispatcher(table.build(), noise);
+        dispatcher = new Dispatcher(table.build(), logLimiter);
     }
 
     @Override
@@ -110,29 +112,29 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
         topics.put(name, new TopicConfig(name, 2, 2, 6, 0, order, "SINGLE_TAG", Map.of()));
     }
 
-    Reply ask(Request request) {
-        return ask(Command.request(request.spec().code(), 1, request.toExt(), request.body()));
+    Reply call(Request request) {
+        return call(Command.request(request.spec().code(), 1, request.toExt(), request.body()));
     }
 
-    Reply ask(Command command) {
-        return askFor(command).join();
+    Reply call(Command command) {
+        return callAsync(command).join();
     }
 
-    /** Asks for what may come later. */
-    CompletableFuture<Reply> askFor(Command command) {
+    /** Dispatches a request whose response may come later. */
+    CompletableFuture<Reply> callAsync(Command command) {
         return dispatcher.dispatch(peer, command).toCompletableFuture();
     }
 
-    static String text(Reply answer) {
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
-        return StandardCharsets.UTF_8.decode(answer.body().duplicate()).toString();
+    static String text(Reply response) {
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
+        return StandardCharsets.UTF_8.decode(response.body().duplicate()).toString();
     }
 
-    static void assertRefused(Reply answer, int code, String remark) {
-        assertThat(answer.remark()).isEqualTo(remark);
-        assertThat(answer.code()).isEqualTo(code);
-        assertThat(answer.ext().isEmpty()).isTrue();
-        assertThat(answer.body().hasRemaining()).isFalse();
+    static void assertRefused(Reply response, int code, String remark) {
+        assertThat(response.remark()).isEqualTo(remark);
+        assertThat(response.code()).isEqualTo(code);
+        assertThat(response.ext().isEmpty()).isTrue();
+        assertThat(response.body().hasRemaining()).isFalse();
     }
 
     @Override
@@ -165,7 +167,7 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
         return 0.25;
     }
 
-    /** A peer without a socket; these handlers answer and never call it. */
+    /** A peer without a socket. These handlers respond to it and never call it. */
     private static final class Peer implements Connection {
         @Override
         public long id() {

@@ -43,22 +43,22 @@ class OffsetHandlersTest {
 
     @Test
     void aCommitIsFoundByTheNextQuery() {
-        Reply answer = broker.ask(new UpdateConsumerOffset("G", "T", 0, 42));
+        Reply response = broker.call(new UpdateConsumerOffset("G", "T", 0, 42));
 
-        assertThat(answer).isEqualTo(Reply.OK);
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 0, false)).ext())
+        assertThat(response).isEqualTo(Reply.OK);
+        assertThat(broker.call(new QueryConsumerOffset("G", "T", 0, false)).ext())
                 .isEqualTo(ExtFields.of("offset", "42"));
     }
 
     @Test
-    void whoCommitsAfterARestartIsThereThoughHeHasEnoughToConsume() {
+    void commitAfterARestartKeepsARestoredMemberThatDoesNotPull() {
         Membership membership = new Membership(
                 "G", "CONSUME_PASSIVELY", "CLUSTERING", "CONSUME_FROM_LAST_OFFSET", false, new TreeMap<>());
         broker.clients.expect(List.of(
                 new Away("full", membership, Set.of(new QueueName("T", 0))),
                 new Away("dead", membership, Set.of(new QueueName("T", 1)))));
 
-        broker.ask(new UpdateConsumerOffset("G", "T", 0, 42));
+        broker.call(new UpdateConsumerOffset("G", "T", 0, 42));
         broker.scheduler.advance(Duration.ofSeconds(7));
 
         assertThat(broker.clients.members(Map.of())).extracting(Away::clientId).containsExactly("full");
@@ -66,8 +66,8 @@ class OffsetHandlersTest {
 
     @Test
     void aCommitOfAnUnknownGroupOrTopicIsRefusedAndCreatesNeither() {
-        assertRefused(broker.ask(new UpdateConsumerOffset("no", "T", 0, 1)), 26, "Group no not exist!");
-        assertRefused(broker.ask(new UpdateConsumerOffset("G", "no", 0, 1)), 17, "Topic no not exist!");
+        assertRefused(broker.call(new UpdateConsumerOffset("no", "T", 0, 1)), 26, "Group no not exist!");
+        assertRefused(broker.call(new UpdateConsumerOffset("G", "no", 0, 1)), 17, "Topic no not exist!");
         assertThat(broker.groups).containsExactly("G");
         assertThat(broker.topics).containsOnlyKeys("T");
     }
@@ -75,14 +75,14 @@ class OffsetHandlersTest {
     @Test
     void aCommitThatTheQueueCannotHaveIsRefusedByName() {
         assertRefused(
-                broker.ask(new UpdateConsumerOffset("G", "T", 0, 101)),
+                broker.call(new UpdateConsumerOffset("G", "T", 0, 101)),
                 29,
                 "offset 101 of group[G] topic[T] queue[0] refused: it must be from 0 to 100, where the queue ends");
         assertRefused(
-                broker.ask(new UpdateConsumerOffset("G", "T", 7, 0)),
+                broker.call(new UpdateConsumerOffset("G", "T", 7, 0)),
                 29,
                 "offset 0 of group[G] topic[T] queue[7] refused: the topic has no such queue");
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 0, false)).code())
+        assertThat(broker.call(new QueryConsumerOffset("G", "T", 0, false)).code())
                 .isEqualTo(22);
     }
 
@@ -90,8 +90,8 @@ class OffsetHandlersTest {
     void aOneWayCommitThatIsRefusedIsLogged() {
         UpdateConsumerOffset commit = new UpdateConsumerOffset("G", "T", 0, -1);
         try (LogLines log = new LogLines(OffsetHandlers.class.getName())) {
-            broker.ask(Command.oneWay(15, 1, commit.toExt(), Command.NO_BODY));
-            broker.ask(commit);
+            broker.call(Command.oneWay(15, 1, commit.toExt(), Command.NO_BODY));
+            broker.call(commit);
 
             List<String> lines = log.of("commit refused");
             assertThat(lines).hasSize(1);
@@ -101,12 +101,12 @@ class OffsetHandlersTest {
 
     @Test
     void aRewindIsStoredUnlessAResetIsPending() {
-        broker.ask(new UpdateConsumerOffset("G", "T", 0, 42));
+        broker.call(new UpdateConsumerOffset("G", "T", 0, 42));
 
-        Reply lower = broker.ask(new UpdateConsumerOffset("G", "T", 0, 41));
+        Reply lower = broker.call(new UpdateConsumerOffset("G", "T", 0, 41));
         assertThat(broker.offsets.find("G", "T", 0)).hasValue(41);
         broker.offsets.reset("G", "T", 0, 10);
-        Reply pending = broker.ask(new UpdateConsumerOffset("G", "T", 0, 50));
+        Reply pending = broker.call(new UpdateConsumerOffset("G", "T", 0, 50));
 
         assertThat(lower.code()).isZero();
         assertThat(lower.remark()).isNull();
@@ -116,11 +116,13 @@ class OffsetHandlersTest {
     }
 
     @Test
-    void aNewGroupBeginsWithTheFirstMessageOfAYoungQueueUnlessItSaysOtherwise() {
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 0, null)).ext()).isEqualTo(ExtFields.of("offset", "0"));
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 0, true)).ext()).isEqualTo(ExtFields.of("offset", "0"));
+    void newGroupStartsAtTheFirstMessageOfANewQueueUnlessItOptsOut() {
+        assertThat(broker.call(new QueryConsumerOffset("G", "T", 0, null)).ext())
+                .isEqualTo(ExtFields.of("offset", "0"));
+        assertThat(broker.call(new QueryConsumerOffset("G", "T", 0, true)).ext())
+                .isEqualTo(ExtFields.of("offset", "0"));
         assertRefused(
-                broker.ask(new QueryConsumerOffset("G", "T", 0, false)),
+                broker.call(new QueryConsumerOffset("G", "T", 0, false)),
                 22,
                 "Not found, do not set to zero, maybe this group boot first");
     }
@@ -130,66 +132,71 @@ class OffsetHandlersTest {
         broker.queues.queue("T", 0, 1, 100);
 
         assertRefused(
-                broker.ask(new QueryConsumerOffset("G", "T", 0, null)),
+                broker.call(new QueryConsumerOffset("G", "T", 0, null)),
                 22,
                 "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 1, null)).ext()).isEqualTo(ExtFields.of("offset", "0"));
+        assertThat(broker.call(new QueryConsumerOffset("G", "T", 1, null)).ext())
+                .isEqualTo(ExtFields.of("offset", "0"));
         broker.queues.queue("T", 1, 7, 7);
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 1, null)).ext()).isEqualTo(ExtFields.of("offset", "7"));
-        assertThat(broker.ask(new QueryConsumerOffset("G", "no", 0, null)).code())
+        assertThat(broker.call(new QueryConsumerOffset("G", "T", 1, null)).ext())
+                .isEqualTo(ExtFields.of("offset", "7"));
+        assertThat(broker.call(new QueryConsumerOffset("G", "no", 0, null)).code())
                 .isEqualTo(22);
     }
 
     @Test
-    void thatAnOffsetCannotBeToldIsNoAnswerForAsLongAsAClientListens() {
+    void failedOffsetQueryGetsNoResponseUntilTheClientTimesOut() {
         broker.offsets.commit("G", "T", 0, 42);
         broker.queues.breakDown();
 
         ExtFields unknown = new QueryConsumerOffset("new", "T", 0, null).toExt();
-        CompletableFuture<Reply> answer = broker.askFor(Command.request(14, 1, unknown, Command.NO_BODY));
+        CompletableFuture<Reply> response = broker.callAsync(Command.request(14, 1, unknown, Command.NO_BODY));
         broker.scheduler.advance(Duration.ofSeconds(6));
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
         broker.scheduler.advance(Duration.ofSeconds(1));
-        assertThat(answer.join().remark()).startsWith("QUERY_CONSUMER_OFFSET failed inside the server");
-        assertThat(broker.ask(new UpdateConsumerOffset("G", "T", 0, 43)).code()).isEqualTo(1);
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 0, null)).ext())
+        assertThat(response.join().remark()).startsWith("QUERY_CONSUMER_OFFSET failed inside the server");
+        assertThat(broker.call(new UpdateConsumerOffset("G", "T", 0, 43)).code())
+                .isEqualTo(1);
+        assertThat(broker.call(new QueryConsumerOffset("G", "T", 0, null)).ext())
                 .isEqualTo(ExtFields.of("offset", "42"));
     }
 
     @Test
-    void theFirstLookIntoAQueueIsTakenWhereNobodyElseWaits() {
+    void firstAccessToAQueueRunsOffTheEventLoop() {
         broker.queues.restart();
-        assertThat(broker.ask(new UpdateConsumerOffset("G", "T", 0, 42)).code()).isZero();
+        assertThat(broker.call(new UpdateConsumerOffset("G", "T", 0, 42)).code())
+                .isZero();
         assertThat(broker.lookups).isEqualTo(1);
-        assertThat(broker.ask(new QueryConsumerOffset("new", "T", 1, null)).code())
+        assertThat(broker.call(new QueryConsumerOffset("new", "T", 1, null)).code())
                 .isZero();
         assertThat(broker.lookups).isEqualTo(2);
-        broker.ask(new UpdateConsumerOffset("G", "T", 0, 43));
-        broker.ask(new QueryConsumerOffset("new", "T", 1, null));
+        broker.call(new UpdateConsumerOffset("G", "T", 0, 43));
+        broker.call(new QueryConsumerOffset("new", "T", 1, null));
         assertThat(broker.lookups).isEqualTo(2);
     }
 
     @Test
-    void thatTooManyLookIntoQueuesIsNoAnswerToWhoAsksForHisOffset() {
+    void fullLookupPoolDelaysTheErrorOfAnOffsetQuery() {
         broker.queues.restart();
         broker.lookupsAreFull = true;
-        ExtFields asked = new QueryConsumerOffset("G", "T", 0, null).toExt();
-        CompletableFuture<Reply> answer = broker.askFor(Command.request(14, 1, asked, Command.NO_BODY));
+        ExtFields query = new QueryConsumerOffset("G", "T", 0, null).toExt();
+        CompletableFuture<Reply> response = broker.callAsync(Command.request(14, 1, query, Command.NO_BODY));
         broker.scheduler.advance(Duration.ofSeconds(6));
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
         broker.scheduler.advance(Duration.ofSeconds(1));
-        assertThat(answer.join().code()).isEqualTo(2);
+        assertThat(response.join().code()).isEqualTo(2);
     }
 
     @Test
-    void aSlaveGetsAllOffsetsInTheOriginalsShape() {
+    void slaveGetsAllOffsetsInApacheRocketMqFormat() {
         broker.offsets.commit("G", "T", 0, 42);
         broker.offsets.reset("H", "T", 1, 0);
 
-        assertThat(text(broker.ask(new GetAllConsumerOffset())))
+        assertThat(text(broker.call(new GetAllConsumerOffset())))
                 .endsWith("\"offsetTable\":{\"T@G\":{0:42},\"T@H\":{1:0}}}");
         broker.adminIsFull = true;
-        assertThat(broker.ask(new GetAllConsumerOffset()).code()).isEqualTo(2);
-        assertThat(broker.ask(new UpdateConsumerOffset("G", "T", 0, 43)).code()).isZero();
+        assertThat(broker.call(new GetAllConsumerOffset()).code()).isEqualTo(2);
+        assertThat(broker.call(new UpdateConsumerOffset("G", "T", 0, 43)).code())
+                .isZero();
     }
 }

@@ -34,28 +34,28 @@ class QueueHandlersTest {
 
     @Test
     void theEndsOfAQueue() {
-        assertThat(broker.ask(new GetMaxOffset("T", 0, true)).ext()).isEqualTo(ExtFields.of("offset", "100"));
-        assertThat(broker.ask(new GetMinOffset("T", 0)).ext()).isEqualTo(ExtFields.of("offset", "10"));
-        assertThat(broker.ask(new GetEarliestMsgStoretime("T", 0)).ext()).isEqualTo(ExtFields.of("timestamp", "100"));
+        assertThat(broker.call(new GetMaxOffset("T", 0, true)).ext()).isEqualTo(ExtFields.of("offset", "100"));
+        assertThat(broker.call(new GetMinOffset("T", 0)).ext()).isEqualTo(ExtFields.of("offset", "10"));
+        assertThat(broker.call(new GetEarliestMsgStoretime("T", 0)).ext()).isEqualTo(ExtFields.of("timestamp", "100"));
     }
 
     @Test
-    void theFirstLookIntoAQueueIsTakenWhereNobodyElseWaits() {
+    void firstAccessToAQueueRunsOffTheEventLoop() {
         for (Request request : List.of(new GetMaxOffset("T", 0, true), new GetMinOffset("T", 0))) {
             broker.queues.restart();
             int before = broker.lookups;
-            broker.ask(request);
-            broker.ask(request);
+            broker.call(request);
+            broker.call(request);
             assertThat(broker.lookups).isEqualTo(before + 1);
         }
     }
 
     @Test
     void anUnknownQueueHasTheEndsOfAnEmptyOneAndIsNotCreated() {
-        assertThat(broker.ask(new GetMaxOffset("no", 3, true)).ext()).isEqualTo(ExtFields.of("offset", "0"));
-        assertThat(broker.ask(new GetMinOffset("no", 3)).ext()).isEqualTo(ExtFields.of("offset", "0"));
-        assertThat(broker.ask(new GetEarliestMsgStoretime("no", 3)).ext()).isEqualTo(ExtFields.of("timestamp", "-1"));
-        assertThat(broker.ask(new SearchOffsetByTimestamp("no", 3, 5, true, null))
+        assertThat(broker.call(new GetMaxOffset("no", 3, true)).ext()).isEqualTo(ExtFields.of("offset", "0"));
+        assertThat(broker.call(new GetMinOffset("no", 3)).ext()).isEqualTo(ExtFields.of("offset", "0"));
+        assertThat(broker.call(new GetEarliestMsgStoretime("no", 3)).ext()).isEqualTo(ExtFields.of("timestamp", "-1"));
+        assertThat(broker.call(new SearchOffsetByTimestamp("no", 3, 5, true, null))
                         .ext())
                 .isEqualTo(ExtFields.of("offset", "0"));
         assertThat(broker.queues.count()).isEqualTo(1);
@@ -63,10 +63,10 @@ class QueueHandlersTest {
 
     @Test
     void theOffsetAtATimeGoesByTheBoundary() {
-        assertThat(broker.ask(new SearchOffsetByTimestamp("T", 0, 205, true, null))
+        assertThat(broker.call(new SearchOffsetByTimestamp("T", 0, 205, true, null))
                         .ext())
                 .isEqualTo(ExtFields.of("offset", "21"));
-        assertThat(broker.ask(new SearchOffsetByTimestamp("T", 0, 205, false, ""))
+        assertThat(broker.call(new SearchOffsetByTimestamp("T", 0, 205, false, ""))
                         .ext())
                 .isEqualTo(ExtFields.of("offset", "20"));
     }
@@ -74,31 +74,31 @@ class QueueHandlersTest {
     @Test
     void aLightTopicIsRefusedByName() {
         assertRefused(
-                broker.ask(new SearchOffsetByTimestamp("T", 0, 205, true, "light")),
+                broker.call(new SearchOffsetByTimestamp("T", 0, 205, true, "light")),
                 29,
-                "SEARCH_OFFSET_BY_TIMESTAMP: liteTopic[light] refused: lite topics are not searched by time; leave it out to"
-                        + " ask about topic[T]");
+                "SEARCH_OFFSET_BY_TIMESTAMP: liteTopic[light] refused: lite topics are not searched by time; omit it to"
+                        + " query topic[T]");
     }
 
     @Test
-    void theStatsOfATopicTellAllItsQueues() {
-        assertThat(text(broker.ask(new GetTopicStatsInfo("T"))))
+    void topicStatsListAllQueues() {
+        assertThat(text(broker.call(new GetTopicStatsInfo("T"))))
                 .isEqualTo("{\"offsetTable\":{{\"brokerName\":\"b\",\"queueId\":0,\"topic\":\"T\"}:"
                         + "{\"lastUpdateTimestamp\":990,\"maxOffset\":100,\"minOffset\":10},"
                         + "{\"brokerName\":\"b\",\"queueId\":1,\"topic\":\"T\"}:"
                         + "{\"lastUpdateTimestamp\":0,\"maxOffset\":0,\"minOffset\":0}},\"topicPutTps\":1.5}");
-        assertRefused(broker.ask(new GetTopicStatsInfo("no")), 17, "topic[no] not exist");
+        assertRefused(broker.call(new GetTopicStatsInfo("no")), 17, "topic[no] not exist");
     }
 
     @Test
     void aStoreThatCannotBeReadIsNotAnEmptyQueue() {
         broker.queues.breakDown();
 
-        assertThat(broker.ask(new GetMaxOffset("T", 0, true)).code()).isEqualTo(1);
-        assertThat(broker.ask(new GetMinOffset("T", 0)).code()).isEqualTo(1);
-        assertThat(broker.ask(new SearchOffsetByTimestamp("T", 0, 5, true, null))
+        assertThat(broker.call(new GetMaxOffset("T", 0, true)).code()).isEqualTo(1);
+        assertThat(broker.call(new GetMinOffset("T", 0)).code()).isEqualTo(1);
+        assertThat(broker.call(new SearchOffsetByTimestamp("T", 0, 5, true, null))
                         .code())
                 .isEqualTo(1);
-        assertThat(broker.ask(new GetTopicStatsInfo("T")).code()).isEqualTo(1);
+        assertThat(broker.call(new GetTopicStatsInfo("T")).code()).isEqualTo(1);
     }
 }

@@ -50,103 +50,106 @@ class RelayHandlersTest {
         return new ConsumeMessageDirectly("g", clientId, msgId, null, "T", null, null, Command.NO_BODY);
     }
 
-    private static Command answer(String body) {
+    private static Command responseWith(String body) {
         return Command.response(
                 1, new Reply(0, "done", ExtFields.EMPTY, ByteBuffer.wrap(body.getBytes(StandardCharsets.UTF_8))));
     }
 
     @Test
-    void aConsumerIsGivenTheMessageAndItsAnswerComesBackAsItIs() {
+    void messageIsRelayedToAConsumerAndItsResponseReturnedUnchanged() {
         broker.topics.createForSend("T", "TBW102", 2);
         long at = broker.send("T", 0, "hello", "a").physicalOffset(0);
         FakeConnection client = broker.join(7, "g", "T", "*");
 
-        CompletableFuture<Reply> reply = broker.later(direct("client7", MessageId.text(HOST, at)));
+        CompletableFuture<Reply> reply = broker.callAsync(direct("client7", MessageId.text(HOST, at)));
 
-        ConsumeMessageDirectly asked = client.lastOf(ConsumeMessageDirectly.class);
-        assertThat(asked.brokerName()).isEqualTo("b");
-        assertThat(asked.topicSysFlag()).isZero();
-        assertThat(asked.groupSysFlag()).isZero();
-        MessageRecord record = MessageRecord.at(asked.body(), 0, asked.body().limit());
+        ConsumeMessageDirectly relayed = client.lastOf(ConsumeMessageDirectly.class);
+        assertThat(relayed.brokerName()).isEqualTo("b");
+        assertThat(relayed.topicSysFlag()).isZero();
+        assertThat(relayed.groupSysFlag()).isZero();
+        MessageRecord record =
+                MessageRecord.at(relayed.body(), 0, relayed.body().limit());
         assertThat(record).isNotNull().extracting(MessageRecord::physicalOffset).isEqualTo(at);
-        client.answer(answer("{}"));
+        client.respond(responseWith("{}"));
         assertThat(reply.join().remark()).isEqualTo("done");
         assertThat(text(reply.join())).isEqualTo("{}");
     }
 
     @Test
-    void whatAConsumerSaysOfItselfComesBackAsItIs() {
+    void runningInfoIsReturnedUnchanged() {
         FakeConnection client = broker.join(7, "g", "T", "*");
 
-        CompletableFuture<Reply> reply = broker.later(new GetConsumerRunningInfo("g", "client7", true));
+        CompletableFuture<Reply> reply = broker.callAsync(new GetConsumerRunningInfo("g", "client7", true));
 
         assertThat(client.lastOf(GetConsumerRunningInfo.class))
                 .isEqualTo(new GetConsumerRunningInfo("g", "client7", true));
-        client.answer(answer("{}"));
+        client.respond(responseWith("{}"));
         assertThat(text(reply.join())).isEqualTo("{}");
         assertRefused(
-                broker.ask(new GetConsumerRunningInfo("g", "nobody", false)),
+                broker.call(new GetConsumerRunningInfo("g", "nobody", false)),
                 1,
                 "The Consumer <g> <nobody> not online");
-        CompletableFuture<Reply> silent = broker.later(new GetConsumerRunningInfo("g", "client7", false));
+        CompletableFuture<Reply> unanswered = broker.callAsync(new GetConsumerRunningInfo("g", "client7", false));
         client.fail(new TimeoutException("10 s"));
-        assertThat(silent.join().code()).isEqualTo(207);
+        assertThat(unanswered.join().code()).isEqualTo(207);
     }
 
     @Test
-    void aMessageOrAConsumerThatIsNotThereIsNamed() {
+    void missingMessageOrConsumerIsNamedInTheError() {
         long at = broker.send("T", 0, "hello", "a").physicalOffset(0);
         String id = MessageId.text(HOST, at);
-        assertRefused(broker.ask(direct("client7", id)), 1, "The Consumer <g> <client7> not online");
+        assertRefused(broker.call(direct("client7", id)), 1, "The Consumer <g> <client7> not online");
         FakeConnection client = broker.join(7, "g", "T", "*");
 
         assertRefused(
-                broker.ask(direct("client7", "7F0000010000")),
+                broker.call(direct("client7", "7F0000010000")),
                 29,
                 "msgId[7F0000010000] refused: the offset message id is wanted, of 32 or 56 hexadecimal characters");
         String none = MessageId.text(HOST, at + 1);
         assertRefused(
-                broker.ask(direct("client7", none)),
+                broker.call(direct("client7", none)),
                 22,
                 "msgId[" + none + "] not found: no message begins at offset " + (at + 1)
                         + " any more, or it is another broker's");
-        CompletableFuture<Reply> reply = broker.later(direct("client7", id));
+        CompletableFuture<Reply> reply = broker.callAsync(direct("client7", id));
         client.fail(new TimeoutException("10 s"));
         assertThat(reply.join().code()).isEqualTo(207);
         assertThat(reply.join().remark()).startsWith("consumer <g> <client7> has not answered: ");
     }
 
     @Test
-    void allMembersAreAskedHowFarTheyAreAndWhoDoesNotAnswerIsLeftOut() {
+    void statusIsCollectedFromAllMembersThatRespond() {
         FakeConnection first = broker.join(7, "g", "T", "*");
         FakeConnection second = broker.join(8, "g", "T", "*");
         FakeConnection third = broker.join(9, "g", "T", "*");
 
-        CompletableFuture<Reply> reply = broker.later(new CollectConsumerStatus("T", "g", null));
+        CompletableFuture<Reply> reply = broker.callAsync(new CollectConsumerStatus("T", "g", null));
 
         assertThat(first.lastOf(GetConsumerStatus.class)).isEqualTo(new GetConsumerStatus("T", "g"));
         String queues = "{{\"brokerName\":\"b\",\"queueId\":1,\"topic\":\"T\"}:5}";
-        first.answer(answer("{\"consumerTable\":{},\"messageQueueTable\":" + queues + "}"));
+        first.respond(responseWith("{\"consumerTable\":{},\"messageQueueTable\":" + queues + "}"));
         second.fail(new TimeoutException("5 s"));
         assertThat(reply).isNotDone();
-        third.answer(answer("no json"));
+        third.respond(responseWith("no json"));
         assertThat(text(reply.join()))
                 .isEqualTo("{\"consumerTable\":{\"client7\":" + queues + "},\"messageQueueTable\":{}}");
     }
 
     @Test
-    void oneMemberCanBeAskedAlone() {
+    void statusCanBeCollectedFromOneMember() {
         broker.join(7, "g", "T", "*");
         FakeConnection second = broker.join(8, "g", "T", "*");
 
-        CompletableFuture<Reply> reply = broker.later(new CollectConsumerStatus("T", "g", "client8"));
-        second.answer(answer("{}"));
+        CompletableFuture<Reply> reply = broker.callAsync(new CollectConsumerStatus("T", "g", "client8"));
+        second.respond(responseWith("{}"));
 
         assertThat(text(reply.join())).isEqualTo("{\"consumerTable\":{\"client8\":{}},\"messageQueueTable\":{}}");
         assertRefused(
-                broker.ask(new CollectConsumerStatus("T", "g", "client9")), 1, "The Consumer <g> <client9> not online");
+                broker.call(new CollectConsumerStatus("T", "g", "client9")),
+                1,
+                "The Consumer <g> <client9> not online");
         assertRefused(
-                broker.ask(new CollectConsumerStatus("T", "away", "")),
+                broker.call(new CollectConsumerStatus("T", "away", "")),
                 1,
                 "No Any Consumer online in the consumer group: [away]");
     }

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RuntimeInfoTest {
-    /** What {@code clusterList} of 4.9.7 and 5.5.0, the dashboard and the exporter read; without one of them they fail. */
+    /**
+     * The keys that {@code clusterList} of 4.9.7 and 5.5.0, the dashboard and the exporter read. They fail if one is
+     * missing.
+     */
     private static final List<String> READ = List.of(
             "brokerActive",
             "putTps",
@@ -91,11 +94,11 @@ class RuntimeInfoTest {
     }
 
     private Map<String, String> read() {
-        return KvTable.decode(broker.ask(new GetBrokerRuntimeInfo()).body()).table();
+        return KvTable.decode(broker.call(new GetBrokerRuntimeInfo()).body()).table();
     }
 
     @Test
-    void everythingIsThereThatToolsReadFromTheFirstMomentOn() {
+    void allKeysThatToolsReadExistFromStartup() {
         Map<String, String> table = read();
 
         assertThat(table).containsKeys(READ.toArray(new String[0]));
@@ -118,7 +121,7 @@ class RuntimeInfoTest {
     }
 
     @Test
-    void numbersAreWhatWentThroughTheBroker() {
+    void countersReflectTheTraffic() {
         broker.send("T", 0, "hello", "a");
         broker.statistics.stored("T", 0, 20, 400);
         broker.statistics.given("g", "T", 0, 10, 1);
@@ -145,7 +148,7 @@ class RuntimeInfoTest {
     }
 
     @Test
-    void waitsOfProducersAreThoseOfTheLastFullMinute() {
+    void sendLatenciesAreThoseOfTheLastFullMinute() {
         for (int i = 0; i < 98; i++) {
             broker.statistics.sendTimes().answered(310, 0, false, 500_000);
         }
@@ -174,7 +177,7 @@ class RuntimeInfoTest {
     }
 
     @Test
-    void daysAreToldApart() {
+    void dailyTotalsRollOverAtMidnight() {
         broker.statistics.stored("T", 0, 5, 1);
         broker.statistics.stored("BenchmarkTest", 0, 100, 1);
         broker.scheduler.advance(Duration.ofDays(1));
@@ -191,7 +194,7 @@ class RuntimeInfoTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0 B", "1023, 1023 B", "1024, 1.0 KiB", "1048576, 1.0 MiB", "5905580032, 5.5 GiB"})
-    void sizesAreWrittenAsTheOriginalWritesThem(long bytes, String text) {
+    void sizesAreFormattedAsInApacheRocketMq(long bytes, String text) {
         assertThat(RuntimeInfo.bytes(bytes)).isEqualTo(text);
     }
 }

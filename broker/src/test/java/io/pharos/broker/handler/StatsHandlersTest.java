@@ -17,7 +17,7 @@ class StatsHandlersTest {
     private OffsetFixture broker;
 
     @Test
-    void whatWasCountedIsAnsweredInTheOriginalsShapeAndTheRestIsRefusedByName(@TempDir Path folder) throws Exception {
+    void statsUseApacheRocketMqFormatAndUnknownOnesAreRejected(@TempDir Path folder) throws Exception {
         broker = new OffsetFixture(folder);
         ManualScheduler scheduler = new ManualScheduler(broker.clock);
         Statistics statistics = broker.statistics;
@@ -25,12 +25,12 @@ class StatsHandlersTest {
         statistics.stored("T", 0, 4, 100);
         scheduler.advance(Duration.ofSeconds(10));
 
-        assertThat(OffsetFixture.text(broker.ask(new ViewBrokerStatsData("TOPIC_PUT_NUMS", "T"))))
+        assertThat(OffsetFixture.text(broker.call(new ViewBrokerStatsData("TOPIC_PUT_NUMS", "T"))))
                 .isEqualTo("{\"statsDay\":{\"avgpt\":0.0,\"sum\":0,\"tps\":0.0},"
                         + "\"statsHour\":{\"avgpt\":0.0,\"sum\":0,\"tps\":0.0},"
                         + "\"statsMinute\":{\"avgpt\":4.0,\"sum\":4,\"tps\":0.4}}");
         OffsetFixture.assertRefused(
-                broker.ask(new ViewBrokerStatsData("TOPIC_PUT_NUMS", "U\n")),
+                broker.call(new ViewBrokerStatsData("TOPIC_PUT_NUMS", "U\n")),
                 1,
                 "The stats <TOPIC_PUT_NUMS> <U?> not exist");
     }

@@ -40,8 +40,8 @@ class StoreHandlersTest {
         Appended second = broker.send("T", 0, "b", "y");
         broker.join(7, "g", "T", "y||z");
 
-        String plain = text(broker.ask(new QueryConsumeQueue("T", 0, 0, 1, null)));
-        String selected = text(broker.ask(new QueryConsumeQueue("T", 0, 1, 10, "g")));
+        String plain = text(broker.call(new QueryConsumeQueue("T", 0, 0, 1, null)));
+        String selected = text(broker.call(new QueryConsumeQueue("T", 0, 1, 10, "g")));
 
         long size = second.physicalOffset(0) - first.physicalOffset(0);
         assertThat(plain)
@@ -51,16 +51,16 @@ class StoreHandlersTest {
         assertThat(selected)
                 .contains("\"queueData\":[{\"eval\":true,\"physicOffset\":" + second.physicalOffset(0))
                 .contains("\"subString\":\"y||z\"");
-        assertThat(text(broker.ask(new QueryConsumeQueue("T", 0, 0, 1, "away"))))
+        assertThat(text(broker.call(new QueryConsumeQueue("T", 0, 0, 1, "away"))))
                 .startsWith("{\"filterData\":\"away@T is not online!\"");
     }
 
     @Test
     void anEmptyQueueIsNotTheSameAsNone() {
-        assertThat(text(broker.ask(new QueryConsumeQueue("T", 1, 0, 10, null))))
+        assertThat(text(broker.call(new QueryConsumeQueue("T", 1, 0, 10, null))))
                 .isEqualTo("{\"maxQueueIndex\":0,\"minQueueIndex\":0,\"queueData\":[]}");
-        assertRefused(broker.ask(new QueryConsumeQueue("T", 2, 0, 10, null)), 1, "2@T is not exist!");
-        assertRefused(broker.ask(new QueryConsumeQueue("no", 0, 0, 10, null)), 1, "0@no is not exist!");
+        assertRefused(broker.call(new QueryConsumeQueue("T", 2, 0, 10, null)), 1, "2@T is not exist!");
+        assertRefused(broker.call(new QueryConsumeQueue("no", 0, 0, 10, null)), 1, "0@no is not exist!");
     }
 
     @Test
@@ -71,8 +71,8 @@ class StoreHandlersTest {
         broker.send("rmq_sys_own", 0, "a", "x");
 
         try (LogLines audit = new LogLines("audit")) {
-            assertThat(broker.ask(new CleanUp(CleanUp.What.UNUSED_TOPICS))).isEqualTo(Reply.OK);
-            assertThat(broker.ask(new CleanUp(CleanUp.What.UNUSED_TOPICS))).isEqualTo(Reply.OK);
+            assertThat(broker.call(new CleanUp(CleanUp.What.UNUSED_TOPICS))).isEqualTo(Reply.OK);
+            assertThat(broker.call(new CleanUp(CleanUp.What.UNUSED_TOPICS))).isEqualTo(Reply.OK);
             assertThat(audit.of("unused queues deleted what=[1 topics]"))
                     .singleElement()
                     .asString()
@@ -83,33 +83,33 @@ class StoreHandlersTest {
     }
 
     @Test
-    void whatIsExpiredGoesWhenSomebodyAsks() {
-        assertThat(broker.ask(new CleanUp(CleanUp.What.EXPIRED_LOG))).isEqualTo(Reply.OK);
+    void expiredDataIsDeletedOnRequest() {
+        assertThat(broker.call(new CleanUp(CleanUp.What.EXPIRED_LOG))).isEqualTo(Reply.OK);
         assertThat(broker.retentions).isEqualTo(1);
-        assertThat(broker.ask(new CleanUp(CleanUp.What.EXPIRED_QUEUES))).isEqualTo(Reply.OK);
+        assertThat(broker.call(new CleanUp(CleanUp.What.EXPIRED_QUEUES))).isEqualTo(Reply.OK);
         assertThat(broker.retentions).isEqualTo(2);
     }
 
     @Test
-    void aSingleMasterSaysThatItIsOne() {
+    void singleMasterReportsItsRole() {
         broker.send("T", 0, "a", "x");
 
-        assertThat(text(broker.ask(new GetBrokerHaStatus())))
+        assertThat(text(broker.call(new GetBrokerHaStatus())))
                 .isEqualTo(
                         "{\"haConnectionInfo\":[],\"inSyncSlaveNums\":0,\"master\":true,\"masterCommitLogMaxOffset\":"
                                 + broker.store.logEnd() + "}");
     }
 
     @Test
-    void whatThereIsNothingForIsRefusedWithAReasonAndARemedy() {
+    void unsupportedRequestIsRejectedWithAReasonAndARemedy() {
         assertRefused(
-                broker.ask(200_056),
+                broker.call(200_056),
                 3,
                 " request type 200056 not supported: there is only one pop implementation here, so there is nothing to roll back");
         assertRefused(
-                broker.ask(1008),
+                broker.call(1008),
                 3,
                 " request type 1008 not supported: roles come from a Pharos controller only; see enableControllerInNamesrv");
-        assertRefused(broker.ask(99_999), 3, " request type 99999 not supported");
+        assertRefused(broker.call(99_999), 3, " request type 99999 not supported");
     }
 }

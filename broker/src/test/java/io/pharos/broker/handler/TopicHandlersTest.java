@@ -47,13 +47,13 @@ class TopicHandlersTest {
     }
 
     @Test
-    void aTopicIsMadeChangedAndShownAndEachChangeLeavesALineOfWhoDidIt() {
+    void topicIsCreatedChangedAndShownAndEachChangeIsAudited() {
         try (LogLines audit = new LogLines("audit")) {
-            assertThat(broker.ask(new CreateTopic(topic("T", 4), "TBW102", null)))
+            assertThat(broker.call(new CreateTopic(topic("T", 4), "TBW102", null)))
                     .isEqualTo(Reply.OK);
-            assertThat(broker.ask(new CreateTopic(topic("T", 4), "TBW102", null)))
+            assertThat(broker.call(new CreateTopic(topic("T", 4), "TBW102", null)))
                     .isEqualTo(Reply.OK);
-            assertThat(broker.ask(new CreateTopics(List.of(topic("T", 5), topic("U", 1)))))
+            assertThat(broker.call(new CreateTopics(List.of(topic("T", 5), topic("U", 1)))))
                     .isEqualTo(Reply.OK);
 
             assertThat(audit.of("topic"))
@@ -68,25 +68,25 @@ class TopicHandlersTest {
                                     + " after=[readQueueNums=1 writeQueueNums=1 perm=6 order=false topicSysFlag=0"
                                     + " topicFilterType=SINGLE_TAG attributes={}]");
         }
-        assertThat(text(broker.ask(new GetTopicConfig("T", true))))
+        assertThat(text(broker.call(new GetTopicConfig("T", true))))
                 .isEqualTo(
                         "{\"attributes\":{},\"order\":false,\"perm\":6,\"readQueueNums\":5,"
                                 + "\"topicFilterType\":\"SINGLE_TAG\",\"topicName\":\"T\",\"topicSysFlag\":0,\"writeQueueNums\":5}");
-        assertRefused(broker.ask(new GetTopicConfig("no", null)), 17, "No topic in this broker. topic: no");
+        assertRefused(broker.call(new GetTopicConfig("no", null)), 17, "No topic in this broker. topic: no");
     }
 
     @Test
-    void aTopicThatCannotBeIsRefusedWithItsReason() {
+    void invalidTopicChangeIsRejectedWithItsReason() {
         assertRefused(
-                broker.ask(new CreateTopic(topic("TBW102", 4), "", null)),
+                broker.call(new CreateTopic(topic("TBW102", 4), "", null)),
                 29,
                 "The topic[TBW102] is conflict with system topic.");
-        assertRefused(broker.ask(new DeleteTopicInBroker("c")), 29, "The topic[c] is conflict with system topic.");
+        assertRefused(broker.call(new DeleteTopicInBroker("c")), 29, "The topic[c] is conflict with system topic.");
         assertThat(broker.topics.find("c")).isNotNull();
     }
 
     @Test
-    void aDeletedTopicTakesAllAlongThatAnotherOfItsNameWouldInherit() throws IOException {
+    void deletionRemovesAllStateThatARecreatedTopicWouldInherit() throws IOException {
         broker.topics.put(topic("T", 4));
         broker.topics.put(topic("U", 4));
         broker.topics.createForRetry("%RETRY%g+T", 1);
@@ -107,8 +107,8 @@ class TopicHandlersTest {
         broker.statistics.stored("T", 0, 1, 1);
 
         try (LogLines audit = new LogLines("audit")) {
-            assertThat(broker.ask(new DeleteTopicInBroker("T"))).isEqualTo(Reply.OK);
-            assertThat(broker.ask(new DeleteTopicInBroker("T"))).isEqualTo(Reply.OK);
+            assertThat(broker.call(new DeleteTopicInBroker("T"))).isEqualTo(Reply.OK);
+            assertThat(broker.call(new DeleteTopicInBroker("T"))).isEqualTo(Reply.OK);
             assertThat(audit.of("topic deleted what=[T]")).hasSize(1);
         }
 
@@ -128,23 +128,23 @@ class TopicHandlersTest {
     }
 
     @Test
-    void whatIsLeftOfATopicGoesWhenItIsDeletedOnceMore() {
+    void repeatedDeletionRemovesLeftovers() {
         broker.send("T", 0, "old", "a");
 
-        assertThat(broker.ask(new DeleteTopicInBroker("T"))).isEqualTo(Reply.OK);
-        assertThat(broker.ask(new DeleteTopicInBroker("../topics.json"))).isEqualTo(Reply.OK);
+        assertThat(broker.call(new DeleteTopicInBroker("T"))).isEqualTo(Reply.OK);
+        assertThat(broker.call(new DeleteTopicInBroker("../topics.json"))).isEqualTo(Reply.OK);
 
         assertThat(broker.store.topics()).isEmpty();
         assertThat(folder.resolve("topics.json")).exists();
     }
 
     @Test
-    void allTopicsAreToldAsAWholeOrInPages() {
+    void allTopicsAreListedAtOnceOrInPages() {
         broker.topics.put(topic("T", 4));
         int total = broker.topics.all().size();
 
-        Reply whole = broker.ask(new GetAllTopicConfig(TablePage.WHOLE));
-        Reply page = broker.ask(new GetAllTopicConfig(new TablePage(0, 2, null)));
+        Reply whole = broker.call(new GetAllTopicConfig(TablePage.WHOLE));
+        Reply page = broker.call(new GetAllTopicConfig(new TablePage(0, 2, null)));
 
         assertThat(whole.ext().get("totalTopicNum")).isEqualTo(Integer.toString(total));
         TopicTable table = TopicTable.decode(whole.body());
@@ -155,9 +155,9 @@ class TopicHandlersTest {
     }
 
     @Test
-    void theBrokersOwnTopicsAreNamed() {
-        Reply answer = broker.ask(new GetSystemTopics());
+    void systemTopicsAreListed() {
+        Reply response = broker.call(new GetSystemTopics());
 
-        assertThat(TopicList.decode(answer.body()).topics()).contains("TBW102", "SCHEDULE_TOPIC_XXXX", "c", "b");
+        assertThat(TopicList.decode(response.body()).topics()).contains("TBW102", "SCHEDULE_TOPIC_XXXX", "c", "b");
     }
 }

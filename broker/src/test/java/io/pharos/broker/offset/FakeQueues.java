@@ -6,31 +6,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Queues of numbers only. The message at an offset was stored at ten times it, in milliseconds. */
+/** Queues that have only offsets. The store time of a message is ten times its offset, in milliseconds. */
 public final class FakeQueues implements Queues {
     private final Map<String, long[]> ends = new ConcurrentHashMap<>();
     private final Set<String> unopened = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> starts = new ConcurrentHashMap<>();
     private volatile boolean unreadable;
 
-    /** Makes a queue, or gives it other ends. */
+    /** Creates a queue or changes its offset range. */
     public FakeQueues queue(String topic, int queueId, long min, long max) {
         ends.put(topic + "/" + queueId, new long[] {min, max});
         return this;
     }
 
-    /** The broker begins with what there is; nobody has looked into any queue yet. */
+    /** Simulates a restart, after which no queue is open. */
     public void restart() {
         unopened.addAll(ends.keySet());
         ends.forEach((name, queue) -> starts.put(name, queue[1]));
     }
 
-    /** From now on nothing can be read. */
+    /** Makes all reads fail. */
     public void breakDown() {
         unreadable = true;
     }
 
-    /** How many queues there are. */
+    /** The number of queues. */
     public int count() {
         return ends.size();
     }

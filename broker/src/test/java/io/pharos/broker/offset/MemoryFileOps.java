@@ -10,46 +10,46 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One folder in memory, which refuses to be written to after a number of operations. */
+/** A directory in memory, whose writes can be made to fail after a number of operations. */
 public final class MemoryFileOps implements FileOps {
     private final Map<Path, byte[]> content = new ConcurrentHashMap<>();
     private int operationsLeft = Integer.MAX_VALUE;
     private boolean once;
-    /** Files that were written. */
+    /** The number of files written. */
     public int writes;
 
     /** Runs while a file is written. */
     public Runnable whileWriting = () -> {};
 
-    /** Every operation after so many good ones fails. */
+    /** Fails every operation after the given number of successful ones. */
     public void failAfter(int operations) {
         operationsLeft = operations;
         once = false;
     }
 
-    /** The operation after so many good ones fails, the ones after it succeed. */
+    /** Fails one operation after the given number of successful ones. */
     public void failOnceAfter(int operations) {
         operationsLeft = operations;
         once = true;
     }
 
-    /** Nothing fails any more. */
+    /** Ends all failures. */
     public void repair() {
         operationsLeft = Integer.MAX_VALUE;
     }
 
-    /** Makes a file. */
+    /** Creates a file. */
     public void put(Path file, String text) {
         content.put(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What a file holds. */
+    /** The content of a file. */
     public String text(Path file) {
         return new String(content.get(file), StandardCharsets.UTF_8);
     }
 
-    /** Replaces what all files hold. */
-    public void damageAll() {
+    /** Corrupts all files. */
+    public void corruptAll() {
         content.replaceAll((file, bytes) -> "damaged".getBytes(StandardCharsets.UTF_8));
     }
 
@@ -90,12 +90,12 @@ public final class MemoryFileOps implements FileOps {
     }
 
     @Override
-    public void syncFolder(Path folder) throws IOException {
+    public void syncFolder(Path directory) throws IOException {
         step();
     }
 
     @Override
-    public List<Path> list(Path folder) {
+    public List<Path> list(Path directory) {
         return List.copyOf(content.keySet());
     }
 
@@ -106,7 +106,7 @@ public final class MemoryFileOps implements FileOps {
     }
 
     @Override
-    public void createFolders(Path folder) throws IOException {
+    public void createFolders(Path directory) throws IOException {
         step();
     }
 

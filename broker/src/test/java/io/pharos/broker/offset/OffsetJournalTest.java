@@ -37,7 +37,7 @@ class OffsetJournalTest {
     }
 
     @Test
-    void whatWasNotedOutlivesTheProcessUntilTheTableHasIt() throws Exception {
+    void journaledChangesSurviveACrashUntilTheTableHasThem() throws Exception {
         offsets.commit("G", "T", 0, 12);
         offsets.note();
         assertThat(open().find("G", "T", 0)).hasValue(12);
@@ -62,7 +62,7 @@ class OffsetJournalTest {
     }
 
     @Test
-    void aTornEndOfTheJournalCostsItselfAlone() throws Exception {
+    void tornEndOfTheJournalLosesOnlyItself() throws Exception {
         offsets.commit("G", "T", 0, 12);
         offsets.note();
         String first = files.text(JOURNAL);
@@ -80,7 +80,7 @@ class OffsetJournalTest {
     }
 
     @Test
-    void theJournalOfAnotherTableCountsForNothing() throws Exception {
+    void journalOfAnotherTableIsIgnored() throws Exception {
         offsets.commit("G", "T", 0, 12);
         offsets.persist();
         String table = files.text(FILE);
@@ -89,11 +89,11 @@ class OffsetJournalTest {
 
         files.put(FILE, table.replace("{0:12}", "{0:99}"));
 
-        assertThat(open().find("G", "T", 0)).as("as the original left it").hasValue(99);
+        assertThat(open().find("G", "T", 0)).as("as Apache RocketMQ left it").hasValue(99);
     }
 
     @Test
-    void whatCouldNotBeNotedIsNotedTheNextTime() throws Exception {
+    void failedJournalWriteIsRetried() throws Exception {
         offsets.commit("G", "T", 0, 12);
         files.failOnceAfter(0);
         offsets.note();
@@ -105,7 +105,7 @@ class OffsetJournalTest {
     }
 
     @Test
-    void aFullJournalTakesNothingUntilItIsEmptied() throws Exception {
+    void fullJournalAcceptsNothingUntilItIsCleared() throws Exception {
         ConsumerOffsets change = offsets.all();
         OffsetJournal journal = new OffsetJournal(FILE, files, 150);
         assertThat(journal.append(7, change)).isTrue();
@@ -118,7 +118,7 @@ class OffsetJournalTest {
     }
 
     @Test
-    void entriesOfAJournalAreHandedOnOneByOneAsTheyNeedMoreMemoryThanTheFile() throws Exception {
+    void journalEntriesAreReplayedOneByOne() throws Exception {
         OffsetJournal journal = new OffsetJournal(FILE, files, 1_000);
         assertThat(journal.append(7, offsets.all())).isTrue();
         byte[] broken = "7".getBytes(StandardCharsets.US_ASCII);

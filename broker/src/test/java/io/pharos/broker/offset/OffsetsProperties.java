@@ -68,7 +68,7 @@ class OffsetsProperties {
         try {
             Offsets offsets = restart();
             for (Step step : steps) {
-                offsets = take(step, offsets);
+                offsets = apply(step, offsets);
                 check(offsets);
             }
         } finally {
@@ -85,7 +85,7 @@ class OffsetsProperties {
         return log.start(() -> log.attach(Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE)));
     }
 
-    private Offsets take(Step step, Offsets offsets) throws IOException {
+    private Offsets apply(Step step, Offsets offsets) throws IOException {
         Key key = new Key(step.group, step.topic, step.queueId);
         switch (step.kind) {
             case COMMIT -> commit(offsets, key, step.offset);
@@ -131,7 +131,7 @@ class OffsetsProperties {
     }
 
     private void commit(Offsets offsets, Key key, long offset) {
-        // In a topic that was deleted before, only what was given out since may be committed.
+        // In a topic that was deleted earlier, only messages delivered since may be committed.
         offsets.pulled(key.group, key.topic, key.queueId, 0, END);
         Commit outcome = offsets.commit(key.group, key.topic, key.queueId, offset);
         long known = now.offsets.getOrDefault(key, -1L);
@@ -160,9 +160,9 @@ class OffsetsProperties {
         }
     }
 
-    private void forget(Predicate<Key> doomed) {
-        now.offsets.keySet().removeIf(doomed);
-        now.resets.keySet().removeIf(doomed);
+    private void forget(Predicate<Key> condition) {
+        now.offsets.keySet().removeIf(condition);
+        now.resets.keySet().removeIf(condition);
     }
 
     private void check(Offsets offsets) {

@@ -106,16 +106,16 @@ class OffsetsRaceTest {
     }
 
     @Test
-    void whatIsCommittedWhileTheFileIsWrittenIsInTheNextOne() throws Exception {
+    void commitDuringAFileWriteIsInTheNextFile() throws Exception {
         keepsWhatIsCommittedDuring(() -> offsets.persist());
     }
 
     @Test
-    void whatIsCommittedWhileChangesAreNotedIsNotedNext() throws Exception {
+    void commitWhileChangesAreLoggedIsLoggedNext() throws Exception {
         keepsWhatIsCommittedDuring(() -> offsets.note());
     }
 
-    /** Looks after each round: a change that was missed is in the file all the same once another one follows. */
+    /** Checks after each round, because a missed change would still reach the file with the next one. */
     private void keepsWhatIsCommittedDuring(Runnable storing) throws Exception {
         for (int round = 1; round <= FLUSHED_ROUNDS; round++) {
             long offset = round;
@@ -145,7 +145,7 @@ class OffsetsRaceTest {
     }
 
     @Test
-    void noCommitGetsBetweenAResetAndWhoFollowsIt() throws Exception {
+    void noCommitIsAcceptedBetweenAResetAndItsFirstPull() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         List<Future<?>> committers = new ArrayList<>();
         for (int i = 0; i < THREADS - 1; i++) {
@@ -177,7 +177,7 @@ class OffsetsRaceTest {
     void aGroupIsFoundByItsTopicsThoughOthersDeleteThem() throws Exception {
         for (int round = 0; round < FLUSHED_ROUNDS; round++) {
             String group = "G" + round % 3;
-            // Any other one would be refused after the first deletion, as of the deleted topic.
+            // Any other offset would be rejected after the first deletion, as belonging to the deleted topic.
             offsets.commit(group, "T", 0, 0);
             runAll(List.of(
                     () -> {

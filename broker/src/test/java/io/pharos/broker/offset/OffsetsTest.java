@@ -76,7 +76,7 @@ class OffsetsTest {
     }
 
     @Test
-    void whereThereIsNoRoomForMoreThoseThatAreThereGoOn() throws Exception {
+    void existingOffsetsStillAdvanceWhenTheTableIsFull() throws Exception {
         Offsets small = open(10);
         small.commit("G", "T", 0, 20);
         small.pulled("H", "T", 0, 10, 30);
@@ -128,7 +128,7 @@ class OffsetsTest {
     }
 
     @Test
-    void anOffsetBelowTheOldestMessageIsTakenAndSoIsZeroInAnEmptyQueue() {
+    void offsetBelowTheOldestMessageAndZeroInAnEmptyQueueAreAccepted() {
         assertThat(offsets.commit("G", "T", 0, 3)).isEqualTo(Commit.TAKEN);
         assertThat(offsets.commit("G", "T", 1, 0)).isEqualTo(Commit.TAKEN);
 
@@ -136,7 +136,7 @@ class OffsetsTest {
     }
 
     @Test
-    void anOffsetOfMessagesThatWereLostGivesWay() {
+    void offsetOfLostMessagesIsReplaced() {
         offsets.commit("G", "T", 0, 100);
         queues.queue("T", 0, 10, 90);
 
@@ -144,7 +144,7 @@ class OffsetsTest {
         assertThat(offsets.commit("G", "T", 0, 89)).isEqualTo(Commit.LOWER);
     }
 
-    private void commitBeyondWhatALossOfPowerLeaves() throws IOException {
+    private void commitBeyondWhatSurvivesAPowerFailure() throws IOException {
         offsets.commit("G", "T", 0, 100);
         offsets.commit("G", "U", 0, 50);
         offsets.reset("H", "T", 0, 99);
@@ -153,10 +153,10 @@ class OffsetsTest {
     }
 
     @Test
-    void anOffsetOfLostMessagesGoesBackToWhatItsQueueHadAtTheStart() throws Exception {
-        commitBeyondWhatALossOfPowerLeaves();
+    void offsetOfLostMessagesMovesBackToTheQueueEndAtStartup() throws Exception {
+        commitBeyondWhatSurvivesAPowerFailure();
         Offsets again = open();
-        assertThat(queues.isUnopened("T", 0)).as("a start looks into no queue").isTrue();
+        assertThat(queues.isUnopened("T", 0)).as("startup opens no queue").isTrue();
         queues.queue("T", 0, 10, 200);
 
         assertThat(again.findReset("H", "T", 0)).hasValue(90);
@@ -167,8 +167,8 @@ class OffsetsTest {
     }
 
     @Test
-    void consumersWhoWereThereBeforeALossOfPowerAreSentBackToWhatCameSince() throws Exception {
-        commitBeyondWhatALossOfPowerLeaves();
+    void runningConsumersAreResetAfterAPowerFailure() throws Exception {
+        commitBeyondWhatSurvivesAPowerFailure();
         Offsets again = open();
         queues.queue("T", 0, 10, 200);
         assertThat(again.findReset("G", "T", 0)).hasValue(90);
@@ -181,7 +181,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aPushConsumerWhoWasAtADeletedTopicBeginsTheNewOneAtItsFirstMessage() throws Exception {
+    void pushConsumerOfADeletedTopicStartsTheNewOneAtItsFirstMessage() throws Exception {
         queues.restart();
         queues.queue("T", 1, 0, 3);
         offsets.resume("G", "T", 1, 3);
@@ -205,7 +205,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aPushConsumerOfADeletedTopicBeginsAnewThoughTheNewOneIsLonger() throws Exception {
+    void pushConsumerOfADeletedTopicRestartsEvenIfTheNewOneIsLonger() throws Exception {
         queues.restart();
         queues.queue("T", 1, 0, 5);
         offsets.commit("G", "T", 1, 3);
@@ -220,12 +220,12 @@ class OffsetsTest {
         offsets.followReset("G", "T", 1);
         offsets.pulled("G", "T", 1, 0, 8);
         offsets.resume("G", "T", 1, 8);
-        assertThat(offsets.findReset("G", "T", 1)).as("goes on").isEmpty();
+        assertThat(offsets.findReset("G", "T", 1)).as("it continues").isEmpty();
         assertThat(offsets.commit("G", "T", 1, 8)).isEqualTo(Commit.TAKEN);
     }
 
     @Test
-    void whoComesToTheEndOfANewTopicFartherThanHisGroupEverWasStaysThere() throws Exception {
+    void consumerBeyondItsGroupsOldOffsetStaysAtTheEndOfANewTopic() throws Exception {
         queues.restart();
         queues.queue("T", 1, 0, 5);
         offsets.commit("G", "T", 1, 3);
@@ -241,7 +241,7 @@ class OffsetsTest {
     }
 
     @Test
-    void whatIsCommittedLateOfADeletedTopicDoesNotCountForTheNewOne() {
+    void lateCommitForADeletedTopicDoesNotApplyToTheNewOne() {
         offsets.commit("G", "T", 0, 50);
         offsets.pulled("H", "T", 0, 10, 42);
         offsets.deleteTopic("T");
@@ -263,12 +263,12 @@ class OffsetsTest {
         offsets.seek("H", "T", 0, 60);
         offsets.pulled("H", "T", 0, 60, 70);
         assertThat(offsets.commit("H", "T", 0, 70))
-                .as("of one who reads where he likes")
+                .as("of a consumer that can seek")
                 .isEqualTo(Commit.TAKEN);
     }
 
     @Test
-    void whatGroupsHadOfADeletedTopicIsForgottenWithTheGroupAndAfterADay() throws IOException {
+    void progressInADeletedTopicIsForgottenWithTheGroupOrAfterADay() throws IOException {
         offsets.commit("G", "T", 0, 50);
         offsets.commit("H", "T", 0, 50);
         offsets.deleteTopic("T");
@@ -281,7 +281,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aPushConsumerWhoWasFurtherThanTheTableIsSentBackToo() throws Exception {
+    void pushConsumerAheadOfTheStoredOffsetIsResetToo() throws Exception {
         offsets.commit("G", "T", 0, 60);
         snapshot();
         queues.queue("T", 0, 10, 90).restart();
@@ -298,7 +298,7 @@ class OffsetsTest {
         again.followReset("G", "T", 0);
         again.pulled("G", "T", 0, 60, 92);
         assertThat(again.commit("G", "T", 0, 100))
-                .as("late, by who had it before")
+                .as("late, by the previous owner")
                 .isEqualTo(Commit.RESET_PENDING);
         assertThat(again.commit("G", "T", 0, 92)).isEqualTo(Commit.TAKEN);
         again.resume("G", "T", 0, 124);
@@ -306,8 +306,8 @@ class OffsetsTest {
     }
 
     @Test
-    void theOffsetOfAGroupThatStaysAwayOverTwoStartsGoesBackToo() throws Exception {
-        commitBeyondWhatALossOfPowerLeaves();
+    void offsetOfAGroupThatIsOfflineForTwoStartupsMovesBackToo() throws Exception {
+        commitBeyondWhatSurvivesAPowerFailure();
         open();
         queues.queue("T", 0, 10, 200);
         assertThat(queues.maxOffset("T", 0)).as("others use the queue").isEqualTo(200);
@@ -317,7 +317,7 @@ class OffsetsTest {
     }
 
     @Test
-    void theFileHasTheOriginalsShapeAndIsWrittenOnlyAfterAChange() throws Exception {
+    void fileHasApacheRocketMqFormatAndIsWrittenOnlyAfterAChange() throws Exception {
         snapshot();
         assertThat(files.writes).isZero();
 
@@ -337,36 +337,36 @@ class OffsetsTest {
     }
 
     @Test
-    void aFileOfTheOriginalIsTakenOver() throws Exception {
+    void apacheFileIsLoaded() throws Exception {
         files.put(FILE, """
                 {
                 \t"dataVersion":{"counter":4,"stateVersion":0,"timestamp":1},
                 \t"offsetTable":{"T@G":{0:12,"1":0},"%RETRY%G@G":{0:1}},"pullOffsetTable":{}}""");
 
-        Offsets taken = open();
+        Offsets loaded = open();
 
-        assertThat(taken.of("G", "T")).isEqualTo(Map.of(0, 12L, 1, 0L));
-        assertThat(taken.topicsOf("G")).containsExactly("%RETRY%G", "T");
-        assertThat(taken.groupsOf("T")).containsExactly("G");
-        assertThat(taken.all().dataVersion().counter()).isEqualTo(4);
+        assertThat(loaded.of("G", "T")).isEqualTo(Map.of(0, 12L, 1, 0L));
+        assertThat(loaded.topicsOf("G")).containsExactly("%RETRY%G", "T");
+        assertThat(loaded.groupsOf("T")).containsExactly("G");
+        assertThat(loaded.all().dataVersion().counter()).isEqualTo(4);
     }
 
     @Test
     void impossibleEntriesOfAFileAreLeftOutAndTheOthersKept() throws Exception {
         files.put(FILE, "{\"offsetTable\":{\"T@G\":{0:12,-1:3,1:-1},\"nobody\":{0:1},\"T@a@b\":{0:7}}}");
 
-        Offsets taken = open();
+        Offsets loaded = open();
 
-        assertThat(taken.of("G", "T")).isEqualTo(Map.of(0, 12L));
-        assertThat(taken.find("a@b", "T", 0)).hasValue(7);
-        assertThat(taken.all().offsets()).containsOnlyKeys("T@G", "T@a@b");
+        assertThat(loaded.of("G", "T")).isEqualTo(Map.of(0, 12L));
+        assertThat(loaded.find("a@b", "T", 0)).hasValue(7);
+        assertThat(loaded.all().offsets()).containsOnlyKeys("T@G", "T@a@b");
     }
 
     @Test
-    void whenEveryCopyIsDamagedNoGroupIsTakenForNew() throws Exception {
+    void startupFailsIfEveryCopyIsCorrupt() throws Exception {
         offsets.commit("G", "T", 0, 12);
         snapshot();
-        files.damageAll();
+        files.corruptAll();
 
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(this::open)
@@ -378,7 +378,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aDamagedFileIsReplacedByItsLastGeneration() throws Exception {
+    void corruptFileIsReplacedByItsLastGeneration() throws Exception {
         offsets.commit("G", "T", 0, 12);
         snapshot();
         files.put(FILE, "{\"offsetTable\":{\"T@G\":{0:");
@@ -392,9 +392,7 @@ class OffsetsTest {
         offsets.reset("G", "T", 0, 30);
         offsets.followReset("G", "T", 0);
         offsets.pulled("G", "T", 0, 30, 40);
-        assertThat(offsets.commit("G", "T", 0, 80))
-                .as("by who had the queue before")
-                .isEqualTo(Commit.RESET_PENDING);
+        assertThat(offsets.commit("G", "T", 0, 80)).as("by the previous owner").isEqualTo(Commit.RESET_PENDING);
         offsets.pulled("G", "T", 0, 80, 90);
         assertThat(offsets.commit("G", "T", 0, 90)).as("and reads on there").isEqualTo(Commit.RESET_PENDING);
         assertThat(offsets.commit("G", "T", 0, 40)).isEqualTo(Commit.TAKEN);
@@ -403,18 +401,18 @@ class OffsetsTest {
     }
 
     @Test
-    void whoReadsWhereHeLikesMayLeaveOutWhatAResetPutBeforeHim() {
+    void consumerThatSeeksMaySkipWhatAResetWouldRedeliver() {
         offsets.commit("G", "T", 0, 80);
         offsets.reset("G", "T", 0, 30);
         offsets.seek("G", "T", 0, 100);
         assertThat(offsets.commit("G", "T", 0, 100))
-                .as("he has not heard of it")
+                .as("the consumer has not followed the reset")
                 .isEqualTo(Commit.RESET_PENDING);
         offsets.followReset("G", "T", 0);
         offsets.pulled("G", "T", 0, 30, 40);
         offsets.seek("G", "T", 0, 40);
         assertThat(offsets.commit("G", "T", 0, 80))
-                .as("what he had received before")
+                .as("messages received before the reset")
                 .isEqualTo(Commit.RESET_PENDING);
         offsets.seek("G", "T", 0, 100);
         assertThat(offsets.commit("G", "T", 0, 100)).isEqualTo(Commit.TAKEN);
@@ -487,7 +485,7 @@ class OffsetsTest {
     }
 
     @Test
-    void whatCouldNotBeWrittenIsWrittenTheNextTime() throws Exception {
+    void failedWriteIsRetried() throws Exception {
         offsets.commit("G", "T", 0, 80);
         files.failAfter(0);
 
@@ -530,7 +528,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aCopyTakesThePlaceOfWhatWasThere() throws Exception {
+    void copyReplacesTheExistingOffsets() throws Exception {
         offsets.commit("G", "T", 0, 20);
         offsets.commit("H", "T", 0, 50);
         offsets.commit("H", "T", 1, 0);
@@ -547,7 +545,7 @@ class OffsetsTest {
     }
 
     @Test
-    void whatWasPulledIsNoOffset() {
+    void pullPositionIsNotAConsumerOffset() {
         offsets.pulled("G", "T", 0, 0, 30);
 
         assertThat(offsets.findPulled("G", "T", 0)).isEqualTo(OptionalLong.of(30));

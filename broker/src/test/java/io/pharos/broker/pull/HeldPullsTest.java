@@ -62,7 +62,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void theAppendItselfAnswersWhoWaits() {
+    void appendCompletesTheLongPolls() {
         CompletableFuture<Reply> first = pull(Pulls.held(0, null));
         CompletableFuture<Reply> second = pull(Pulls.held(0, null));
         assertThat(first).isNotDone();
@@ -73,7 +73,7 @@ class HeldPullsTest {
         assertThat(broker.pulling.waiting()).isZero();
     }
 
-    /** A pull that goes by a certain version of the subscription, held for ten seconds. */
+    /** A pull for a given subscription version, with a long poll of ten seconds. */
     private CompletableFuture<Reply> pullBy(long version) {
         return pull(by(version));
     }
@@ -87,7 +87,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void aPullThatHasOvertakenItsHeartbeatIsAnsweredOnceThatIsThere() {
+    void pullThatOvertookItsHeartbeatIsServedWhenThatArrives() {
         send("a", "t");
         subscribe(1);
         CompletableFuture<Reply> early = pullBy(2);
@@ -103,7 +103,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void aPullOfSomebodyUnknownIsAnsweredWhenHeIsAMemberAgain() {
+    void pullOfAnUnknownConsumerIsServedOnceItIsAMemberAgain() {
         send("a", "t");
         CompletableFuture<Reply> early = pullBy(1);
         subscribe(1);
@@ -112,7 +112,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void whoHasWaitedForItsHeartbeatWaitsForMessagesForTheRestOfItsTime() {
+    void pullThatWaitedForItsHeartbeatPollsForTheRemainingTime() {
         CompletableFuture<Reply> early = pullBy(1);
         broker.scheduler.advance(Duration.ofSeconds(8));
         subscribe(1);
@@ -123,7 +123,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void onePullThatFailsKeepsNoOtherFromItsAnswer() {
+    void oneFailingPullDoesNotBlockTheOthers() {
         send("a", "t");
         List<CompletableFuture<Reply>> early = List.of(pullBy(1), pullBy(1));
         RuntimeException broken = new IllegalStateException("broken");
@@ -155,11 +155,11 @@ class HeldPullsTest {
     }
 
     @Test
-    void pullsThatWaitForTheirHeartbeatTakePlacesToo() {
+    void pullsThatWaitForTheirHeartbeatUseSlotsToo() {
         List<CompletableFuture<Reply>> early = List.of(pullBy(1), pullBy(1));
         assertThat(early).noneMatch(CompletableFuture::isDone);
         assertThat(pullBy(1).join().code()).as("refused at once").isEqualTo(24);
-        assertThat(pull(Pulls.held(0, null)).join().code()).as("no place").isEqualTo(2);
+        assertThat(pull(Pulls.held(0, null)).join().code()).as("no slot").isEqualTo(2);
 
         subscribe(1);
         assertThat(broker.pulling.subscribed(broker.client)).isFalse();
@@ -170,8 +170,8 @@ class HeldPullsTest {
 
     @Test
     void aThousandPullsOfAConnectionWaitForItsHeartbeatAndTheOthersAreRefused() throws Exception {
-        PullSettings roomy = new PullSettings(true, 1_000, true, 10_000);
-        try (MessagingFixture other = new MessagingFixture(folder.resolve("roomy"), roomy, false)) {
+        PullSettings large = new PullSettings(true, 1_000, true, 10_000);
+        try (MessagingFixture other = new MessagingFixture(folder.resolve("roomy"), large, false)) {
             for (int i = 0; i < 1_000; i++) {
                 assertThat(other.ask(by(1), other.client)).isNotDone();
             }
@@ -181,7 +181,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void whoLooksForTheReasonIsToldWhyAPullThatWaitedForItsHeartbeatIsRefused() {
+    void rejectionOfAPullThatWaitedForItsHeartbeatIsRecorded() {
         FakeConnection gone = new FakeConnection(2, broker.clock);
         subscribe(1);
         CompletableFuture<Reply> ahead = pullBy(2);
@@ -195,7 +195,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void whatAWaiterDoesNotWantLetsItWaitOnAndIsNotLookedAtAgain() {
+    void filteredMessagesDoNotWakeALongPollAndAreNotScannedAgain() {
         CompletableFuture<Reply> waiting = pull(Pulls.held(0, "wanted"));
         send("a", "other");
         send("b", "other");
@@ -204,7 +204,7 @@ class HeldPullsTest {
         Reply nothing = waiting.join();
         assertThat(nothing.code()).isEqualTo(19);
         assertThat(PullMessage.Answer.from(nothing.ext()).nextOffset())
-                .as("what it does not want is behind it")
+                .as("the filtered messages are skipped")
                 .isEqualTo(2);
         CompletableFuture<Reply> again = pull(Pulls.held(2, "wanted"));
         send("c", "wanted");
@@ -212,12 +212,12 @@ class HeldPullsTest {
     }
 
     @Test
-    void aMessageIsReadForThoseAloneWhoWantIt() throws Exception {
+    void messageIsReadOnlyForMatchingLongPolls() throws Exception {
         AtomicInteger missed = new AtomicInteger();
         TagSelection picky =
                 TagSelection.of(new int[] {"mine".hashCode()}).beside(TagSelection.ALL, missed::incrementAndGet);
-        PullSettings roomy = new PullSettings(true, 1_000, true, 100);
-        try (MessagingFixture other = new MessagingFixture(folder.resolve("tags"), roomy, false)) {
+        PullSettings large = new PullSettings(true, 1_000, true, 100);
+        try (MessagingFixture other = new MessagingFixture(folder.resolve("tags"), large, false)) {
             other.subscriptions.put(1L, new Subscribed(true, false, true, 1, picky));
             List<CompletableFuture<Reply>> held = new ArrayList<>(List.of(other.ask(by(1), other.client)));
             for (int i = 1; i < 20; i++) {
@@ -229,7 +229,7 @@ class HeldPullsTest {
             assertThat(bodies(held.remove(7).join())).containsExactly("a");
             assertThat(other.looks).hasValue(1);
             assertThat(held).noneMatch(CompletableFuture::isDone);
-            assertThat(missed).as("counted once as passed over").hasValue(1);
+            assertThat(missed).as("counted once as skipped").hasValue(1);
 
             send(other, "b", "mine");
             Reply reply = held.remove(0).join();
@@ -240,7 +240,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void aPullIsHeldNoLongerThanItAskedFor() {
+    void longPollEndsAtItsRequestedTimeout() {
         CompletableFuture<Reply> waiting = pull(Pulls.held(0, null));
         broker.scheduler.advance(Duration.ofMillis(9_750));
         assertThat(waiting).isNotDone();
@@ -249,7 +249,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void aResetIsToldToThoseWhoWait() {
+    void resetIsSentToLongPolls() {
         send("a", "t");
         CompletableFuture<Reply> waiting = pull(Pulls.held(1, null));
         CompletableFuture<Reply> other = broker.ask(Pulls.held("h", 1), broker.client);
@@ -261,15 +261,15 @@ class HeldPullsTest {
         assertThat(other).isNotDone();
         assertThat(bodies(pull(Pulls.held(0, null)).join())).containsExactly("a");
 
-        CompletableFuture<Reply> there = pull(Pulls.held(1, null));
+        CompletableFuture<Reply> atTarget = pull(Pulls.held(1, null));
         broker.resets.put("T0", 1L);
         broker.pulling.reset("g", "T", Set.of(0));
-        assertThat(there).as("it waits where it is to go on").isNotDone();
+        assertThat(atTarget).as("it already waits at the reset's target").isNotDone();
         assertThat(broker.resets).isEmpty();
     }
 
     @Test
-    void whoHasGoneIsNotWaitedFor() {
+    void longPollOfAClosedConnectionEnds() {
         FakeConnection gone = new FakeConnection(9, broker.clock);
         CompletableFuture<Reply> waiting = broker.ask(Pulls.held(0, null), gone);
         gone.close();
@@ -279,47 +279,47 @@ class HeldPullsTest {
     }
 
     @Test
-    void aConnectionHasNoMorePlacesThanItLeavesToOthers() throws Exception {
+    void connectionUsesNoMoreSlotsThanItLeavesFree() throws Exception {
         try (MessagingFixture other =
                 new MessagingFixture(folder.resolve("places"), new PullSettings(true, 1_000, true, 8), false)) {
             List<CompletableFuture<Reply>> held = new ArrayList<>();
-            List<Integer> places = new ArrayList<>();
+            List<Integer> slots = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
                 FakeConnection connection = new FakeConnection(20 + i, other.clock);
                 int before = held.size();
-                CompletableFuture<Reply> answer = other.ask(Pulls.held(0, null), connection);
-                while (!answer.isDone()) {
-                    held.add(answer);
-                    answer = other.ask(Pulls.held(0, null), connection);
+                CompletableFuture<Reply> response = other.ask(Pulls.held(0, null), connection);
+                while (!response.isDone()) {
+                    held.add(response);
+                    response = other.ask(Pulls.held(0, null), connection);
                 }
-                assertThat(answer.join().code()).isEqualTo(2);
-                assertThat(answer.join().remark()).contains("too many long polls on this broker");
-                places.add(held.size() - before);
+                assertThat(response.join().code()).isEqualTo(2);
+                assertThat(response.join().remark()).contains("too many long polls on this broker");
+                slots.add(held.size() - before);
             }
-            assertThat(places).containsExactly(4, 2, 1, 1, 0);
+            assertThat(slots).containsExactly(4, 2, 1, 1, 0);
 
             other.pulling.releaseAll();
-            assertThat(held).allMatch(answer -> answer.join().code() == 19);
+            assertThat(held).allMatch(response -> response.join().code() == 19);
         }
     }
 
     @Test
-    void aPullWithALongSubscriptionTakesMoreThanOneOfThreePlaces() {
-        PullMessage wordy = Pulls.held(0, "a || ".repeat(40) + "b");
-        CompletableFuture<Reply> held = pull(wordy);
+    void pullWithALongSubscriptionUsesMoreThanOneSlot() {
+        PullMessage longSubscription = Pulls.held(0, "a || ".repeat(40) + "b");
+        CompletableFuture<Reply> held = pull(longSubscription);
         assertThat(held).isNotDone();
-        assertThat(pull(wordy).join().code()).isEqualTo(2);
+        assertThat(pull(longSubscription).join().code()).isEqualTo(2);
         CompletableFuture<Reply> usual = broker.ask(Pulls.held(0, "a"), new FakeConnection(9, broker.clock));
         assertThat(usual).isNotDone();
 
         send("for both", "a");
         assertThat(bodies(held.join())).isEqualTo(bodies(usual.join()));
         assertThat(pull(Pulls.held(1, null))).isNotDone();
-        assertThat(pull(Pulls.held(1, null))).as("all places are free again").isNotDone();
+        assertThat(pull(Pulls.held(1, null))).as("all slots are free again").isNotDone();
     }
 
     @Test
-    void aPlaceIsFreeAgainWhenItsPullIsAnswered() {
+    void slotIsFreedWhenItsPullCompletes() {
         for (int i = 0; i < 10; i++) {
             CompletableFuture<Reply> first = pull(Pulls.held(i, null));
             CompletableFuture<Reply> second = pull(Pulls.held(i, null));
@@ -331,7 +331,7 @@ class HeldPullsTest {
     }
 
     @Test
-    void withoutLongPollingPullsAreHeldShortly() throws Exception {
+    void withoutLongPollingPullsWaitBriefly() throws Exception {
         try (MessagingFixture other =
                 new MessagingFixture(folder.resolve("short"), new PullSettings(false, 1_000, true, 3), false)) {
             CompletableFuture<Reply> waiting = other.ask(Pulls.held(0, null), other.client);
@@ -342,10 +342,13 @@ class HeldPullsTest {
         }
     }
 
-    /** A message that comes while a pull makes up its mind to wait must answer it: no clock helps here, time stands still. */
+    /**
+     * A message that arrives while a pull is about to wait must complete it. No timeout helps, because time stands
+     * still.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void noMessageSlipsBetweenALookAndTheWait(boolean syncFlush) throws Exception {
+    void noMessageIsMissedBetweenTheReadAndTheWait(boolean syncFlush) throws Exception {
         int rounds = syncFlush ? 300 : 3_000;
         PullSettings settings = new PullSettings(true, 1_000, true, 3);
         try (MessagingFixture raced = new MessagingFixture(folder.resolve("race"), settings, syncFlush)) {

@@ -65,21 +65,21 @@ class PullingTest {
                 .toList();
     }
 
-    private static void assertAnswer(Reply reply, int code, String status, long next, long min, long max) {
+    private static void assertResponse(Reply reply, int code, String status, long next, long min, long max) {
         assertThat(reply.code()).isEqualTo(code);
         assertThat(reply.remark()).isEqualTo(status);
         assertThat(PullMessage.Answer.from(reply.ext())).isEqualTo(new PullMessage.Answer(0, next, min, max));
         assertThat(reply.body().hasRemaining()).isFalse();
     }
 
-    private void assertRefused(PullMessage request, int code, String why) {
+    private void assertRefused(PullMessage request, int code, String remark) {
         Reply reply = broker.ask(request);
-        assertThat(reply.remark()).contains(why);
+        assertThat(reply.remark()).contains(remark);
         assertThat(reply.code()).isEqualTo(code);
     }
 
     @Test
-    void messagesComeInTheirOrderWithWhereToGoOn() {
+    void messagesAreReturnedInOrderWithTheNextOffset() {
         send(5);
         Reply reply = broker.ask(Pulls.at(2));
         assertThat(bodies(reply)).containsExactly("m2", "m3", "m4");
@@ -87,7 +87,7 @@ class PullingTest {
     }
 
     @Test
-    void countAndBytesBoundAnAnswer() {
+    void countAndBytesLimitAResponse() {
         send(100);
         assertThat(bodies(broker.ask(Pulls.of(0, 0, 7, PullMessage.SUBSCRIPTION, null))))
                 .hasSize(7);
@@ -103,15 +103,15 @@ class PullingTest {
     }
 
     @Test
-    void anOffsetOutsideIsAnsweredAsTheOriginalDoes() {
-        assertAnswer(broker.ask(Pulls.at(0)), 19, "NO_MATCHED_LOGIC_QUEUE", 0, 0, 0);
-        assertAnswer(broker.ask(Pulls.at(5)), 21, "NO_MATCHED_LOGIC_QUEUE", 0, 0, 0);
+    void offsetOutOfRangeGetsApacheRocketMqsResponse() {
+        assertResponse(broker.ask(Pulls.at(0)), 19, "NO_MATCHED_LOGIC_QUEUE", 0, 0, 0);
+        assertResponse(broker.ask(Pulls.at(5)), 21, "NO_MATCHED_LOGIC_QUEUE", 0, 0, 0);
         send(3);
-        assertAnswer(broker.ask(Pulls.at(3)), 19, "OFFSET_OVERFLOW_ONE", 3, 0, 3);
-        assertAnswer(broker.ask(Pulls.at(4)), 21, "OFFSET_OVERFLOW_BADLY", 3, 0, 3);
-        assertAnswer(broker.ask(Pulls.at(Long.MAX_VALUE)), 21, "OFFSET_OVERFLOW_BADLY", 3, 0, 3);
-        assertAnswer(broker.ask(Pulls.at(-1)), 21, "OFFSET_TOO_SMALL", 0, 0, 3);
-        assertAnswer(broker.ask(Pulls.at(Long.MIN_VALUE)), 21, "OFFSET_TOO_SMALL", 0, 0, 3);
+        assertResponse(broker.ask(Pulls.at(3)), 19, "OFFSET_OVERFLOW_ONE", 3, 0, 3);
+        assertResponse(broker.ask(Pulls.at(4)), 21, "OFFSET_OVERFLOW_BADLY", 3, 0, 3);
+        assertResponse(broker.ask(Pulls.at(Long.MAX_VALUE)), 21, "OFFSET_OVERFLOW_BADLY", 3, 0, 3);
+        assertResponse(broker.ask(Pulls.at(-1)), 21, "OFFSET_TOO_SMALL", 0, 0, 3);
+        assertResponse(broker.ask(Pulls.at(Long.MIN_VALUE)), 21, "OFFSET_TOO_SMALL", 0, 0, 3);
     }
 
     @Test
@@ -125,7 +125,7 @@ class PullingTest {
                         broker.ask(request, new FakeConnection(2, broker.clock)).join()))
                 .containsExactly("m1", "m2", "m4", "m5");
         broker.subscribe(1, "none");
-        assertAnswer(broker.ask(request), 20, "NO_MATCHED_MESSAGE", 6, 0, 6);
+        assertResponse(broker.ask(request), 20, "NO_MATCHED_MESSAGE", 6, 0, 6);
     }
 
     @Test
@@ -133,7 +133,7 @@ class PullingTest {
         send(5);
         broker.subscribe(1, "*");
         broker.committed.put("T0", 3L);
-        assertAnswer(broker.ask(Pulls.of(0, 1, 32, 0, null)), 20, "CONSUMED_MEANWHILE", 3, 0, 5);
+        assertResponse(broker.ask(Pulls.of(0, 1, 32, 0, null)), 20, "CONSUMED_MEANWHILE", 3, 0, 5);
         assertThat(bodies(broker.ask(Pulls.of(0, 3, 32, 0, null)))).containsExactly("m3", "m4");
         broker.committed.put("T0", 6L);
         assertThat(bodies(broker.ask(Pulls.of(0, 4, 32, 0, null))))
@@ -143,7 +143,7 @@ class PullingTest {
     }
 
     @Test
-    void whoPullsForHimselfOrForAllReadsWhatHeLikes() {
+    void pullAndBroadcastConsumersMayReadAnyOffset() {
         send(5);
         broker.committed.put("T0", 3L);
         broker.subscriptions.put(1L, new Subscribed(true, false, false, 1, TagSelection.ALL));
@@ -154,7 +154,7 @@ class PullingTest {
     }
 
     @Test
-    void aMemberThatIsNotKnownOrAheadOfItsHeartbeatIsToldSo() {
+    void pullOfAnUnknownMemberOrANewerSubscriptionIsRejected() {
         send(1);
         PullMessage request = Pulls.of(0, 0, 32, 0, null);
         assertRefused(request, 24, "the consumer's group info not exist");
@@ -169,7 +169,7 @@ class PullingTest {
     }
 
     @Test
-    void whatMayNotBeReadIsRefusedByName() {
+    void forbiddenPullIsRejectedWithTheReason() {
         send(1);
         assertRefused(Pulls.of(4, 0, 32, PullMessage.SUBSCRIPTION, null), 29, "queueId[4] is illegal");
         assertRefused(Pulls.of(-1, 0, 32, PullMessage.SUBSCRIPTION, null), 29, "queueId[-1] is illegal");
@@ -187,39 +187,39 @@ class PullingTest {
         broker.topics.put(new TopicConfig("T", 4, 4, 2, 0, false, "SINGLE_TAG", Map.of()));
         assertRefused(Pulls.at(0), 16, "the topic[T] pulling message is forbidden");
         assertThat(broker.heard)
-                .as("who looks for the reason is told")
+                .as("the reason is recorded")
                 .endsWith("refused g T 0 the topic[T] pulling message is forbidden");
         broker.permission = 2;
         assertRefused(Pulls.at(0), 16, "the broker[b] pulling message is forbidden");
     }
 
     @Test
-    void lightPullsAreAnsweredWhereTheyAreAllowed() throws Exception {
+    void litePullsAreServedIfEnabled() throws Exception {
         send(1);
-        PullMessage light =
+        PullMessage lite =
                 new PullMessage(true, "g", "T", 0, 0, 32, PullMessage.SUBSCRIPTION, 0, 0, null, 0, "TAG", null);
-        assertThat(bodies(broker.ask(light))).containsExactly("m0");
+        assertThat(bodies(broker.ask(lite))).containsExactly("m0");
         try (MessagingFixture strict =
                 new MessagingFixture(folder.resolve("strict"), new PullSettings(true, 1_000, false, 100), false)) {
-            assertThat(strict.ask(light).code()).isEqualTo(16);
+            assertThat(strict.ask(lite).code()).isEqualTo(16);
         }
     }
 
     @Test
-    void anOffsetThatComesAlongIsCommittedAndAResetIsToldUntilItIsFollowed() {
+    void pullCommitsItsOffsetAndAResetIsRepeatedUntilFollowed() {
         send(5);
         PullMessage committing = new PullMessage(
                 false, "g", "T", 0, 4, 32, PullMessage.SUBSCRIPTION | PullMessage.COMMIT, 3, 0, null, 0, "TAG", null);
         broker.resets.put("T0", 1L);
-        assertAnswer(broker.ask(committing), 21, "OFFSET_RESET", 1, 0, 5);
+        assertResponse(broker.ask(committing), 21, "OFFSET_RESET", 1, 0, 5);
         assertThat(broker.committed).isEqualTo(Map.of("T0", 3L));
-        assertAnswer(broker.ask(committing), 21, "OFFSET_RESET", 1, 0, 5);
+        assertResponse(broker.ask(committing), 21, "OFFSET_RESET", 1, 0, 5);
         assertThat(bodies(broker.ask(Pulls.at(1)))).hasSize(4);
         assertThat(bodies(broker.ask(Pulls.at(4)))).hasSize(1);
     }
 
     @Test
-    void aQueueIsLookedIntoForTheFirstTimeWhereNobodyElseWaits() throws Exception {
+    void firstAccessToAQueueRunsOffTheEventLoop() throws Exception {
         send(2);
         broker.close();
         broker = new MessagingFixture(folder);
@@ -228,7 +228,7 @@ class PullingTest {
         int flags = PullMessage.SUBSCRIPTION | PullMessage.COMMIT;
         CompletableFuture<Reply> first = broker.ask(
                 new PullMessage(false, "g", "T", 0, 1, 32, flags, 1, 0, null, 0, "TAG", null), broker.client);
-        assertThat(broker.committed).as("a commit looks too").isEmpty();
+        assertThat(broker.committed).as("a commit opens the queue too").isEmpty();
         broker.disk = Runnable::run;
         waiting.forEach(Runnable::run);
         assertThat(bodies(first.join())).containsExactly("m1");
@@ -236,14 +236,14 @@ class PullingTest {
     }
 
     @Test
-    void oldMessagesAreReadWhereNobodyElseWaits() throws Exception {
+    void oldMessagesAreReadOffTheEventLoop() throws Exception {
         send(2);
         assertThat(bodies(broker.ask(Pulls.at(0)))).as("they came a moment ago").hasSize(2);
         broker.close();
         broker = new MessagingFixture(folder);
         send(1);
         assertThat(bodies(broker.ask(Pulls.at(2))))
-                .as("the first look at a queue")
+                .as("the first access to a queue")
                 .containsExactly("m0");
         List<Runnable> waiting = new ArrayList<>();
         broker.disk = waiting::add;
@@ -251,7 +251,7 @@ class PullingTest {
         FakeConnection gone = new FakeConnection(2, broker.clock);
         CompletableFuture<Reply> unwanted = broker.ask(Pulls.at(0), gone);
         gone.close();
-        assertThat(old).as("the machine may have been started anew").isNotDone();
+        assertThat(old).as("the machine may have been rebooted").isNotDone();
         assertThat(bodies(broker.ask(Pulls.at(2)))).as("meanwhile").containsExactly("m0");
         waiting.forEach(Runnable::run);
         assertThat(bodies(old.join())).containsExactly("m0", "m1", "m0");
@@ -263,7 +263,7 @@ class PullingTest {
         waiting.forEach(Runnable::run);
         assertThat(late.join().remark()).contains("reads are behind by 21000 ms");
         assertThat(broker.heard)
-                .as("who has gone was refused nothing")
+                .as("no rejection is recorded for a closed connection")
                 .filteredOn(line -> line.startsWith("refused"))
                 .singleElement()
                 .asString()
@@ -278,7 +278,7 @@ class PullingTest {
     }
 
     @Test
-    void messagesAreGivenOutAsTheLogHasThemInMemoryNotCopied() throws Exception {
+    void messagesAreDeliveredFromThePageCacheWithoutACopy() throws Exception {
         send("body", "t");
         long at = broker.records("T", 0).get(0).physicalOffset();
         Command request = Command.request(11, 1, ExtFields.EMPTY, Command.NO_BODY);
@@ -297,13 +297,13 @@ class PullingTest {
     }
 
     @Test
-    void anOffsetWhoseMessageWasDamagedIsPassedOver() throws Exception {
+    void offsetOfACorruptMessageIsSkipped() throws Exception {
         send(5);
-        long damaged = broker.records("T", 0).get(2).physicalOffset();
+        long corrupt = broker.records("T", 0).get(2).physicalOffset();
         broker.close();
         try (FileChannel log = FileChannel.open(
                 folder.resolve("commitlog").resolve("00000000000000000000"), StandardOpenOption.WRITE)) {
-            assertThat(log.write(ByteBuffer.allocate(40), damaged)).isEqualTo(40);
+            assertThat(log.write(ByteBuffer.allocate(40), corrupt)).isEqualTo(40);
         }
         Files.delete(folder.resolve("checkpoint"));
         Files.writeString(folder.resolve("abort"), "1");

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 final class Pulls {
     private Pulls() {}
 
-    /** All there is from an offset of queue 0 on, now. */
+    /** A pull of queue 0 from an offset, without a long poll. */
     static PullMessage at(long offset) {
         return of(0, offset, 32, PullMessage.SUBSCRIPTION, null);
     }
 
-    /** The same, held for up to ten seconds. */
+    /** A pull of queue 0 with a long poll of ten seconds. */
     static PullMessage held(long offset, @Nullable String tags) {
         return new PullMessage(
                 false,
@@ -30,13 +30,13 @@ final class Pulls {
                 null);
     }
 
-    /** The same for another group and all tags. */
+    /** A long poll for another group and all tags. */
     static PullMessage held(String group, long offset) {
         int flags = PullMessage.SUBSCRIPTION | PullMessage.SUSPEND;
         return new PullMessage(false, group, "T", 0, offset, 32, flags, 0, 10_000, null, 0, "TAG", null);
     }
 
-    static PullMessage of(int queue, long offset, int most, int flags, @Nullable Integer bytes) {
-        return new PullMessage(false, "g", "T", queue, offset, most, flags, 0, 0, null, 0, "TAG", bytes);
+    static PullMessage of(int queue, long offset, int maxMessages, int flags, @Nullable Integer bytes) {
+        return new PullMessage(false, "g", "T", queue, offset, maxMessages, flags, 0, 0, null, 0, "TAG", bytes);
     }
 }

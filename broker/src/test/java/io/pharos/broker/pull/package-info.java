@@ -1,4 +1,4 @@
-/** Tests of what goes out: offsets, limits and filters, and pulls that are held. */
+/** Tests of pulls: offsets, limits, filters and long polls. */
 @NullMarked
 package io.pharos.broker.pull;
 

@@ -5,21 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class DueTest {
-    private static final Due ONE = Due.topic("one");
+    private static final PendingTopics ONE = PendingTopics.topic("one");
 
     @Test
-    void aTopicIsToldAloneUntilAnotherIsDueToo() {
-        assertThat(Due.NOTHING.and(ONE)).isEqualTo(ONE);
-        assertThat(ONE.and(Due.NOTHING)).isEqualTo(ONE);
-        assertThat(ONE.and(Due.topic("one"))).isEqualTo(ONE);
-        assertThat(ONE.and(Due.topic("two"))).isEqualTo(Due.ALL);
+    void singleTopicIsRegisteredAloneUntilAnotherIsPending() {
+        assertThat(PendingTopics.NOTHING.and(ONE)).isEqualTo(ONE);
+        assertThat(ONE.and(PendingTopics.NOTHING)).isEqualTo(ONE);
+        assertThat(ONE.and(PendingTopics.topic("one"))).isEqualTo(ONE);
+        assertThat(ONE.and(PendingTopics.topic("two"))).isEqualTo(PendingTopics.ALL);
     }
 
     @Test
     void allStaysAll() {
-        assertThat(Due.ALL.and(ONE)).isEqualTo(Due.ALL);
-        assertThat(Due.ALL.and(Due.NOTHING)).isEqualTo(Due.ALL);
-        assertThat(ONE.and(Due.ALL)).isEqualTo(Due.ALL);
-        assertThat(Due.NOTHING.and(Due.NOTHING).isNothing()).isTrue();
+        assertThat(PendingTopics.ALL.and(ONE)).isEqualTo(PendingTopics.ALL);
+        assertThat(PendingTopics.ALL.and(PendingTopics.NOTHING)).isEqualTo(PendingTopics.ALL);
+        assertThat(ONE.and(PendingTopics.ALL)).isEqualTo(PendingTopics.ALL);
+        assertThat(PendingTopics.NOTHING.and(PendingTopics.NOTHING).isNothing()).isTrue();
     }
 }

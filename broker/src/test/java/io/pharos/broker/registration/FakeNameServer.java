@@ -28,23 +28,23 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name server without a socket that takes over topics by the original's rule: only with a new data version, or when it
- * does not have them. Not thread-safe.
+ * A name server without a socket. Like Apache RocketMQ's, it updates a topic only if the data version is new or it
+ * lacks the topic. Not thread-safe.
  */
 final class FakeNameServer {
-    /** How it answers. */
-    enum Mood {
-        WELL,
+    /** How it responds. */
+    enum Mode {
+        HEALTHY,
         DOWN,
-        SILENT,
+        UNRESPONSIVE,
         REFUSING
     }
 
     final String address;
-    Mood mood = Mood.WELL;
+    Mode mode = Mode.HEALTHY;
     byte[] orderTopics = {};
 
-    /** What came, in order: {@code 103 topics}, {@code 322}, {@code 104}, {@code connect}. */
+    /** The received requests in order: {@code 103 topics}, {@code 322}, {@code 104}, {@code connect}. */
     final List<String> requests = new ArrayList<>();
 
     final Map<String, TopicConfig> topics = new TreeMap<>();
@@ -56,11 +56,11 @@ final class FakeNameServer {
     RegisterBroker header;
 
     boolean signed;
-    int underWay;
-    int mostUnderWay;
+    int inFlight;
+    int maxInFlight;
     String host = "10.0.0.1";
 
-    /** Answers and connections that wait until a test gives them; null to give them at once. */
+    /** Responses and connections that wait until a test releases them; null to complete them at once. */
     @Nullable
     List<Runnable> waiting;
 
@@ -74,10 +74,10 @@ final class FakeNameServer {
         this.calls = calls;
     }
 
-    List<String> asked() {
-        List<String> asked = List.copyOf(requests);
+    List<String> takeRequests() {
+        List<String> received = List.copyOf(requests);
         requests.clear();
-        return asked;
+        return received;
     }
 
     TopicConfig topic(String name) {
@@ -88,7 +88,7 @@ final class FakeNameServer {
         return connections.size();
     }
 
-    /** Closes what is connected and forgets everything, as a restart does. */
+    /** Closes all connections and forgets everything, as a restart does. */
     void restart() {
         forget();
         List.copyOf(connections).forEach(Connection::close);
@@ -99,8 +99,8 @@ final class FakeNameServer {
         version = null;
     }
 
-    /** Gives the answers that wait. */
-    void answerAll() {
+    /** Releases the waiting responses. */
+    void respondToAll() {
         List<Runnable> due = waiting == null ? List.of() : List.copyOf(waiting);
         if (waiting != null) {
             waiting.clear();
@@ -109,12 +109,12 @@ final class FakeNameServer {
     }
 
     CompletableFuture<Connection> connect() {
-        if (mood == Mood.DOWN) {
+        if (mode == Mode.DOWN) {
             requests.add("connect");
             return CompletableFuture.failedFuture(new IOException("refused"));
         }
         CompletableFuture<Connection> made = new CompletableFuture<>();
-        giveOrWait(() -> {
+        completeOrWait(() -> {
             FakeConnection connection = new FakeConnection();
             connections.add(connection);
             made.complete(connection);
@@ -122,15 +122,15 @@ final class FakeNameServer {
         return made;
     }
 
-    private void giveOrWait(Runnable give) {
+    private void completeOrWait(Runnable completion) {
         if (waiting != null) {
-            waiting.add(give);
+            waiting.add(completion);
         } else {
-            give.run();
+            completion.run();
         }
     }
 
-    private Reply answer(Request signedOrNot) {
+    private Reply handle(Request signedOrNot) {
         Request request = signedOrNot;
         if (request instanceof SignedRequest outer) {
             signed = outer.toExt().get("Signature") != null;
@@ -139,10 +139,10 @@ final class FakeNameServer {
         if (request instanceof RegisterBroker registration) {
             return register(registration);
         }
-        if (request instanceof QueryDataVersion question) {
+        if (request instanceof QueryDataVersion query) {
             requests.add("322");
-            DataVersion asked = DataVersionCodec.decode(question.body());
-            return Reply.ok(new QueryDataVersion.Answer(!asked.equals(version)).toExt());
+            DataVersion received = DataVersionCodec.decode(query.body());
+            return Reply.ok(new QueryDataVersion.Answer(!received.equals(version)).toExt());
         }
         if (request instanceof UnregisterBroker) {
             requests.add("104");
@@ -159,7 +159,7 @@ final class FakeNameServer {
             throw new AssertionError("crc");
         }
         requests.add("103 " + registration.topics().size() + (request.compressed() ? " deflated" : ""));
-        if (mood == Mood.REFUSING) {
+        if (mode == Mode.REFUSING) {
             return Reply.failed(1, "not you");
         }
         boolean differs = !registration.dataVersion().equals(version);
@@ -208,24 +208,24 @@ final class FakeNameServer {
             if (!open) {
                 return CompletableFuture.failedFuture(new IOException("closed"));
             }
-            CompletableFuture<Command> answer = new CompletableFuture<>();
-            pending.add(answer);
-            scheduler.schedule(timeout, () -> answer.completeExceptionally(new TimeoutException("no answer")));
+            CompletableFuture<Command> response = new CompletableFuture<>();
+            pending.add(response);
+            scheduler.schedule(timeout, () -> response.completeExceptionally(new TimeoutException("no answer")));
             boolean registers = request.spec().code() == 103;
-            underWay += registers ? 1 : 0;
-            mostUnderWay = Math.max(mostUnderWay, underWay);
-            Runnable give = () -> {
-                underWay -= registers ? 1 : 0;
+            inFlight += registers ? 1 : 0;
+            maxInFlight = Math.max(maxInFlight, inFlight);
+            Runnable completion = () -> {
+                inFlight -= registers ? 1 : 0;
                 if (open) {
-                    answer.complete(Command.response(1, answer(request)));
+                    response.complete(Command.response(1, handle(request)));
                 }
             };
-            if (mood == Mood.SILENT) {
+            if (mode == Mode.UNRESPONSIVE) {
                 requests.add("unanswered " + request.spec().code());
             } else {
-                giveOrWait(give);
+                completeOrWait(completion);
             }
-            return answer;
+            return response;
         }
 
         @Override

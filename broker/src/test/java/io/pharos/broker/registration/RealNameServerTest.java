@@ -36,9 +36,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The registrar against whole name servers behind real sockets. */
+/** Tests the registrar against real name servers over sockets. */
 class RealNameServerTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** A registration may take 24 seconds. */
     private static final Duration LONG_BEFORE_A_TIMEOUT = Duration.ofSeconds(10);
 
@@ -48,14 +48,14 @@ class RealNameServerTest {
     private final EventLoop timer = new EventLoop("timer");
     private final Topics topics = new Topics();
     private final List<NameServer> servers = new ArrayList<>();
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> orderTables = new CopyOnWriteArrayList<>();
     private final NameServerCalls calls = new NameServerCalls();
 
     @TempDir
     private Path folder;
 
     private RemotingClient client;
-    private RemotingClient asking;
+    private RemotingClient queryClient;
 
     @BeforeEach
     void open() throws Exception {
@@ -66,20 +66,20 @@ class RealNameServerTest {
                 List.of(calls),
                 Clock.system(),
                 timer);
-        asking = new RemotingClient("asking", RemotingClientConfig.DEFAULT, Clock.system(), timer);
+        queryClient = new RemotingClient("asking", RemotingClientConfig.DEFAULT, Clock.system(), timer);
     }
 
     @AfterEach
     void close() {
         client.close();
-        asking.close();
+        queryClient.close();
         servers.forEach(NameServer::close);
         loop.close();
         timer.close();
     }
 
     @Test
-    void topicsAreInTheRouteWithThePermissionOfTheBrokerAndOutOfItAfterTheLeave() throws Exception {
+    void routeHasTheBrokersPermissionUntilItUnregisters() throws Exception {
         NameServer server = server("one", 0);
         topics.put(Topics.topic("orders", 6));
         Registrar started = start(RegistrarSettings.DEFAULT, server.address());
@@ -99,8 +99,8 @@ class RealNameServerTest {
         started.changed("bills");
         awaitRoute(server, "bills", ABSENT);
 
-        Farewell farewell = started.unregister(Duration.ofSeconds(3)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        assertThat(farewell.told()).containsExactly(server.address());
+        Farewell result = started.unregister(Duration.ofSeconds(3)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(result.told()).containsExactly(server.address());
         assertThat(route(server, "orders")).isEqualTo(ABSENT);
     }
 
@@ -112,14 +112,14 @@ class RealNameServerTest {
         awaitRoute(server, "orders", 6);
         int port = server.port();
         server.close();
-        // Another folder: nothing is restored from a copy.
+        // Another directory, so that nothing is restored from a route snapshot.
         NameServer fresh = server("two", port);
         awaitRoute(fresh, "orders", 6);
     }
 
     @Test
-    void aNameServerThatHangsDelaysTheOtherNot() throws Exception {
-        // Accepts connections, which nobody ever serves.
+    void hangingNameServerDoesNotDelayTheOther() throws Exception {
+        // Accepts connections but never serves them.
         try (ServerSocket hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             NameServer server = server("one", 0);
             Registrar started =
@@ -134,34 +134,34 @@ class RealNameServerTest {
                     .extracting(NameServerStatus::registered)
                     .containsExactly(false, true);
             long before = Clock.system().monotonicNanos();
-            Farewell farewell = started.unregister(Duration.ofSeconds(1)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            Farewell result = started.unregister(Duration.ofSeconds(1)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(Duration.ofNanos(Clock.system().monotonicNanos() - before))
                     .isLessThan(LONG_BEFORE_A_TIMEOUT);
-            assertThat(farewell.told()).containsExactly(server.address());
+            assertThat(result.told()).containsExactly(server.address());
         }
     }
 
     @Test
-    void twentyThousandTopicsAreRegisteredWholeDeflatedAndInPieces() throws Exception {
+    void twentyThousandTopicsAreRegisteredPlainDeflatedAndInPieces() throws Exception {
         for (int i = 0; i < 20_000; i++) {
             topics.put(Topics.topic("a-topic-with-a-name-of-some-length-" + i, 6));
         }
-        NameServer whole = server("whole", 0);
-        Registrar started = start(RegistrarSettings.DEFAULT, whole.address());
-        awaitRoute(whole, "a-topic-with-a-name-of-some-length-19999", 6);
-        await().atMost(PATIENCE).until(() -> started.status().get(0).registered());
+        NameServer full = server("whole", 0);
+        Registrar started = start(RegistrarSettings.DEFAULT, full.address());
+        awaitRoute(full, "a-topic-with-a-name-of-some-length-19999", 6);
+        await().atMost(TIMEOUT).until(() -> started.status().get(0).registered());
         assertThat(started.status().get(0).lastBytes()).isBetween(2L << 20, 16L << 20);
         topics.put(Topics.topic("one-more", 6));
         started.changed("one-more");
-        awaitRoute(whole, "one-more", 6);
-        await().atMost(PATIENCE).until(() -> started.status().get(0).registrations() == 2);
+        awaitRoute(full, "one-more", 6);
+        await().atMost(TIMEOUT).until(() -> started.status().get(0).registrations() == 2);
 
         NameServer deflated = server("deflated", 0);
         Registrar second = start(
                 RegistrarSettings.DEFAULT.withSize(new RegistrarSettings.Size(2 << 20, 800, 1_000)),
                 deflated.address());
         awaitRoute(deflated, "a-topic-with-a-name-of-some-length-19999", 6);
-        await().atMost(PATIENCE).until(() -> second.status().get(0).registered());
+        await().atMost(TIMEOUT).until(() -> second.status().get(0).registered());
         assertThat(second.status().get(0).lastBytes()).isLessThan(1L << 20);
 
         NameServer pieces = server("pieces", 0);
@@ -175,23 +175,23 @@ class RealNameServerTest {
     }
 
     @Test
-    void registrationsAreSignedWhereThatIsAskedAndTheOrderTableComesBack() throws Exception {
+    void registrationsAreSignedIfRequiredAndReturnTheOrderTable() throws Exception {
         Path file = Files.writeString(
                 folder.resolve("credentials.json"),
                 "{\"credentials\": [{\"accessKey\": \"b\", \"secretKey\": \"hush\", \"planes\": [\"broker\"]}]}");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         NameServer server = server("signed", 0, "brokerSigned", "true", "credentialsFile", file.toString());
-        Command put = ask(server, new PutKvConfig("ORDER_TOPIC_CONFIG", "orders", "b:4"));
+        Command put = call(server, new PutKvConfig("ORDER_TOPIC_CONFIG", "orders", "b:4"));
         assertThat(put.code()).as(String.valueOf(put.remark())).isZero();
         topics.put(Topics.topic("orders", 6));
         Registrar unsigned = start(RegistrarSettings.DEFAULT, server.address());
-        await().atMost(PATIENCE).until(() -> unsigned.status().get(0).failure() != null);
+        await().atMost(TIMEOUT).until(() -> unsigned.status().get(0).failure() != null);
         assertThat(unsigned.status().get(0).failure()).contains("refused");
         assertThat(route(server, "orders")).isEqualTo(ABSENT);
 
         start(RegistrarSettings.DEFAULT.signedWith(() -> new Credential("b", "hush")), server.address());
         awaitRoute(server, "orders", 6);
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(heard).contains("{orders=b:4}"));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(orderTables).contains("{orders=b:4}"));
     }
 
     private NameServer server(String name, int port, String... settings) throws Exception {
@@ -218,7 +218,7 @@ class RealNameServerTest {
                 new BrokerIdentity(Topics.CLUSTER, Topics.BROKER, "127.0.0.1:10911"),
                 settings,
                 topics,
-                table -> heard.add(table.toString()),
+                table -> orderTables.add(table.toString()),
                 calls,
                 new Registrar.Tools(
                         client::connect, NameLookup.system(Runnable::run), Clock.system(), loop, new Random(1)));
@@ -227,17 +227,17 @@ class RealNameServerTest {
     }
 
     private void awaitRoute(NameServer server, String topic, int permission) {
-        await().atMost(PATIENCE).until(() -> route(server, topic) == permission);
+        await().atMost(TIMEOUT).until(() -> route(server, topic) == permission);
     }
 
     private int route(NameServer server, String topic) throws Exception {
-        Command answer = ask(server, new GetRouteInfo(topic, true, false, null, null));
-        return answer.code() == 0
-                ? RouteCodec.decode(answer.body()).queues().get(0).permission()
+        Command response = call(server, new GetRouteInfo(topic, true, false, null, null));
+        return response.code() == 0
+                ? RouteCodec.decode(response.body()).queues().get(0).permission()
                 : ABSENT;
     }
 
-    private Command ask(NameServer server, Request request) throws Exception {
-        return asking.call(server.address(), request, PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    private Command call(NameServer server, Request request) throws Exception {
+        return queryClient.call(server.address(), request, TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -24,15 +24,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The registrar against name servers without sockets, with time moved by hand. */
+/** Tests the registrar against name servers without sockets, with a manual clock. */
 class RegistrarTest {
-    private static final String SILENT = "silent";
+    private static final String HANGING_HOST = "silent";
     private static final Duration MOMENT = Duration.ofMillis(60);
 
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
     private final Topics topics = new Topics();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> orderTables = new ArrayList<>();
     private final NameServerCalls calls = new NameServerCalls();
     private final Map<String, FakeNameServer> servers = new LinkedHashMap<>();
     private Set<String> lookedUp = Set.of();
@@ -42,15 +42,15 @@ class RegistrarTest {
         FakeNameServer one = server("ns1:9876");
         FakeNameServer two = server("ns2:9876");
         Registrar registrar = start(RegistrarSettings.DEFAULT);
-        assertThat(one.asked()).containsExactly("connected", "103 6");
-        assertThat(two.asked()).containsExactly("connected", "103 6");
+        assertThat(one.takeRequests()).containsExactly("connected", "103 6");
+        assertThat(two.takeRequests()).containsExactly("connected", "103 6");
         RegisterBroker header = Objects.requireNonNull(one.header);
         assertThat(header.brokerAddr()).isEqualTo("b:10911");
         assertThat(header.heartbeatTimeoutMillis()).isNull();
         assertThat(header.enableActingMaster()).isFalse();
 
         advance(Duration.ofSeconds(30));
-        assertThat(one.asked()).containsExactly("322", "322", "322", "322", "322", "103 6");
+        assertThat(one.takeRequests()).containsExactly("322", "322", "322", "322", "322", "103 6");
         NameServerStatus status = registrar.status().get(0);
         assertThat(status.address()).isEqualTo("ns1:9876");
         assertThat(status.registered()).isTrue();
@@ -61,10 +61,10 @@ class RegistrarTest {
     }
 
     @Test
-    void aBurstOfChangesIsOneRegistrationAndNeverTwoAreUnderWay() {
+    void burstOfChangesIsOneRegistrationAndNeverTwoAreInFlight() {
         FakeNameServer server = server("ns1:9876");
         Registrar registrar = start(RegistrarSettings.DEFAULT);
-        server.asked();
+        server.takeRequests();
         server.waiting = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             topics.put(Topics.topic("t" + i, 6));
@@ -79,29 +79,29 @@ class RegistrarTest {
         registrar.changed("late");
         advance(Duration.ofSeconds(1));
         assertThat(server.waiting).hasSize(1);
-        server.answerAll();
+        server.respondToAll();
         advance(Duration.ZERO);
-        server.answerAll();
+        server.respondToAll();
         advance(Duration.ZERO);
-        assertThat(server.asked()).containsExactly("103 106", "103 107");
-        assertThat(server.mostUnderWay).isEqualTo(1);
+        assertThat(server.takeRequests()).containsExactly("103 106", "103 107");
+        assertThat(server.maxInFlight).isEqualTo(1);
         assertThat(server.topics).hasSize(107);
     }
 
     @Test
-    void aDeadAndAHangingNameServerDelayNobody() {
+    void deadAndHangingNameServersDelayNoOther() {
         FakeNameServer dead = server("dead:1");
         FakeNameServer hanging = server("hanging:1");
         FakeNameServer good = server("good:1");
-        dead.mood = FakeNameServer.Mood.DOWN;
-        hanging.mood = FakeNameServer.Mood.SILENT;
+        dead.mode = FakeNameServer.Mode.DOWN;
+        hanging.mode = FakeNameServer.Mode.UNRESPONSIVE;
         Registrar registrar = start(RegistrarSettings.DEFAULT);
         for (int i = 0; i < 5; i++) {
-            good.asked();
+            good.takeRequests();
             topics.put(Topics.topic("t" + i, 6));
             registrar.changed("t" + i);
             advance(MOMENT);
-            assertThat(good.asked()).hasSize(1);
+            assertThat(good.takeRequests()).hasSize(1);
         }
         assertThat(good.topics).hasSize(11);
         assertThat(registrar.status().get(0).failure()).isEqualTo("refused");
@@ -111,8 +111,8 @@ class RegistrarTest {
         assertThat(registrar.status().get(1).failure()).isEqualTo("no answer");
         assertThat(dead.requests).hasSizeBetween(50, 150);
         assertThat(hanging.requests).hasSizeBetween(4, 8);
-        dead.mood = FakeNameServer.Mood.WELL;
-        hanging.mood = FakeNameServer.Mood.WELL;
+        dead.mode = FakeNameServer.Mode.HEALTHY;
+        hanging.mode = FakeNameServer.Mode.HEALTHY;
         advance(Duration.ofSeconds(1));
         assertThat(dead.topics).hasSize(11);
         advance(Duration.ofSeconds(24));
@@ -120,26 +120,26 @@ class RegistrarTest {
     }
 
     @Test
-    void whoWaitsForAnAnnouncementWaitsForNameServersThatAnswerAndForOthersNotLong() {
+    void waitForARegistrationIsBoundedForUnresponsiveNameServers() {
         FakeNameServer dead = server("dead:1");
         FakeNameServer slow = server("slow:1");
         FakeNameServer good = server("good:1");
-        dead.mood = FakeNameServer.Mood.DOWN;
+        dead.mode = FakeNameServer.Mode.DOWN;
         Registrar registrar = start(RegistrarSettings.DEFAULT);
         slow.waiting = new ArrayList<>();
 
         topics.put(Topics.topic("new", 6));
         registrar.changed("new");
-        CompletableFuture<Void> announced = registrar.announced(Duration.ofSeconds(2));
+        CompletableFuture<Void> registered = registrar.announced(Duration.ofSeconds(2));
         advance(Duration.ZERO);
         assertThat(good.topics).containsKey("new");
-        assertThat(announced).isNotDone();
-        slow.answerAll();
+        assertThat(registered).isNotDone();
+        slow.respondToAll();
         advance(Duration.ZERO);
         assertThat(slow.topics).containsKey("new");
-        assertThat(announced).isCompleted();
+        assertThat(registered).isCompleted();
 
-        slow.mood = FakeNameServer.Mood.SILENT;
+        slow.mode = FakeNameServer.Mode.UNRESPONSIVE;
         topics.put(Topics.topic("newer", 6));
         registrar.changed("newer");
         CompletableFuture<Void> given = registrar.announced(Duration.ofSeconds(2));
@@ -160,49 +160,49 @@ class RegistrarTest {
         advance(MOMENT);
         assertThat(server.topics).hasSize(6);
 
-        server.mood = FakeNameServer.Mood.DOWN;
+        server.mode = FakeNameServer.Mode.DOWN;
         server.restart();
         advance(Duration.ofMinutes(10));
         assertThat(registrar.status().get(0).registered()).isFalse();
-        server.mood = FakeNameServer.Mood.WELL;
+        server.mode = FakeNameServer.Mode.HEALTHY;
         advance(Duration.ofSeconds(1));
         assertThat(server.topics).hasSize(6);
         assertThat(registrar.status().get(0).registered()).isTrue();
     }
 
     @Test
-    void aNameServerThatForgotIsToldAtItsNextHeartbeatButNotForEver() {
+    void nameServerThatForgotTheBrokerIsUpdatedAtTheNextHeartbeatOnce() {
         FakeNameServer server = server("ns1:9876");
         Registrar registrar = start(RegistrarSettings.DEFAULT);
-        server.asked();
+        server.takeRequests();
         server.forget();
         advance(Duration.ofSeconds(5));
-        assertThat(server.asked()).containsExactly("322", "103 6");
+        assertThat(server.takeRequests()).containsExactly("322", "103 6");
         assertThat(server.topics).hasSize(6);
         assertThat(registrar.status().get(0).failure()).contains("another version");
 
         // One that never remembers gets no more than a heartbeat and the periodic registration.
         advance(Duration.ofSeconds(5));
-        server.asked();
+        server.takeRequests();
         for (int i = 0; i < 12; i++) {
             server.forget();
             advance(Duration.ofSeconds(5));
         }
-        assertThat(server.asked().stream().filter(request -> request.startsWith("103")))
+        assertThat(server.takeRequests().stream().filter(request -> request.startsWith("103")))
                 .hasSize(2);
     }
 
     @Test
     void aRefusedRegistrationIsTriedAgainWithPausesOnTheSameConnection() {
         FakeNameServer server = server("ns1:9876");
-        server.mood = FakeNameServer.Mood.REFUSING;
+        server.mode = FakeNameServer.Mode.REFUSING;
         Registrar registrar = start(RegistrarSettings.DEFAULT);
         advance(Duration.ofMinutes(2));
-        List<String> asked = server.asked();
-        assertThat(asked.stream().filter("connected"::equals)).hasSize(1);
-        assertThat(asked).hasSizeBetween(8, 20);
+        List<String> received = server.takeRequests();
+        assertThat(received.stream().filter("connected"::equals)).hasSize(1);
+        assertThat(received).hasSizeBetween(8, 20);
         assertThat(registrar.status().get(0).failure()).contains("code 1").contains("not you");
-        server.mood = FakeNameServer.Mood.WELL;
+        server.mode = FakeNameServer.Mode.HEALTHY;
         advance(Duration.ofSeconds(30));
         assertThat(server.topics).hasSize(6);
     }
@@ -250,7 +250,7 @@ class RegistrarTest {
     }
 
     @Test
-    void aChangeWhoseVersionWentOutEarlierIsTakenOverAllTheSame() {
+    void changeWhoseVersionWasSentEarlierIsStillApplied() {
         FakeNameServer server = server("ns1:9876");
         putThousandTopics();
         Registrar registrar = start(RegistrarSettings.DEFAULT);
@@ -262,9 +262,9 @@ class RegistrarTest {
         advance(MOMENT);
         assertThat(server.topic("t1").permission()).isEqualTo(4);
         assertThat(server.topic("t2").permission()).isEqualTo(4);
-        assertThat(server.asked()).containsExactly("connected", "103 1006", "103 1", "103 1");
+        assertThat(server.takeRequests()).containsExactly("connected", "103 1006", "103 1", "103 1");
         advance(Duration.ofSeconds(5));
-        assertThat(server.asked()).containsExactly("322");
+        assertThat(server.takeRequests()).containsExactly("322");
     }
 
     @Test
@@ -276,12 +276,12 @@ class RegistrarTest {
         topics.put(Topics.topic("t7", 7));
         registrar.changed("t7");
         advance(MOMENT);
-        assertThat(server.asked()).containsExactly("connected", "103 1006", "103 1");
+        assertThat(server.takeRequests()).containsExactly("connected", "103 1006", "103 1");
         assertThat(server.topic("t7").permission()).isEqualTo(4);
     }
 
     @Test
-    void whoMissesATopicThatCameAloneHearsOfItsEndAsOfAnyOther() {
+    void deletionOfATopicThatWasSentAloneIsRegisteredLikeAnyOther() {
         FakeNameServer server = server("ns1:9876");
         putThousandTopics();
         Registrar registrar = start(RegistrarSettings.DEFAULT);
@@ -291,12 +291,12 @@ class RegistrarTest {
         topics.remove("new");
         registrar.changed("new");
         advance(MOMENT);
-        assertThat(server.asked())
+        assertThat(server.takeRequests())
                 .containsExactly("connected", "103 1006", "103 1", "103 1006", "103 1006", "103 1006");
     }
 
     @Test
-    void severalTopicsAreNotSentWithoutTheOthersBecauseTheyWouldLookLikeAPieceOfAll() {
+    void severalChangedTopicsCauseAFullRegistration() {
         FakeNameServer server = server("ns1:9876");
         putThousandTopics();
         Registrar registrar = start(RegistrarSettings.DEFAULT);
@@ -305,11 +305,11 @@ class RegistrarTest {
             registrar.changed(name);
         }
         advance(MOMENT);
-        assertThat(server.asked()).containsExactly("connected", "103 1006", "103 1008");
+        assertThat(server.takeRequests()).containsExactly("connected", "103 1006", "103 1008");
     }
 
     @Test
-    void aChangedTopicIsNeverSentAloneToThoseWhoWouldDropTheOthers() {
+    void changedTopicIsNotSentAloneIfPartsAreDisabled() {
         FakeNameServer server = server("ns1:9876");
         putThousandTopics();
         Registrar registrar = start(RegistrarSettings.DEFAULT.withSize(
@@ -317,7 +317,7 @@ class RegistrarTest {
         topics.put(Topics.topic("new", 6));
         registrar.changed("new");
         advance(MOMENT);
-        assertThat(server.asked()).containsExactly("connected", "103 1006", "103 1007");
+        assertThat(server.takeRequests()).containsExactly("connected", "103 1006", "103 1007");
     }
 
     @Test
@@ -325,38 +325,38 @@ class RegistrarTest {
         FakeNameServer server = server("ns1:9876");
         topics.put(Topics.topic("t", 6));
         Registrar registrar = start(RegistrarSettings.DEFAULT);
-        server.asked();
+        server.takeRequests();
         topics.remove("t");
         registrar.changed("t");
         advance(MOMENT);
-        assertThat(server.asked()).containsExactly("103 6", "103 6", "103 6");
+        assertThat(server.takeRequests()).containsExactly("103 6", "103 6", "103 6");
     }
 
     @Test
-    void whatDoesNotFitIsDeflatedOrCutIntoPieces() {
+    void registrationThatDoesNotFitIsDeflatedOrSplit() {
         FakeNameServer server = server("ns1:9876");
         for (int i = 0; i < 94; i++) {
             topics.put(Topics.topic("topic-with-a-long-name-" + i, 6));
         }
         Registrar registrar = start(RegistrarSettings.DEFAULT.withSize(new RegistrarSettings.Size(10_000, 40, 1_000)));
-        assertThat(server.asked()).containsExactly("connected", "103 100 deflated");
+        assertThat(server.takeRequests()).containsExactly("connected", "103 100 deflated");
         assertThat(server.topics).hasSize(100);
 
-        // The deflated form has no room for the flag: nothing may be lost.
+        // The deflated form lacks the flag, and nothing may be lost.
         topics.put(new TopicConfig("unit", 4, 4, 6, 1, false, "SINGLE_TAG", Map.of()));
         registrar.changed();
         advance(MOMENT);
-        assertThat(server.asked()).containsExactly("103 40", "103 40", "103 21");
+        assertThat(server.takeRequests()).containsExactly("103 40", "103 40", "103 21");
         assertThat(server.topic("unit").sysFlag()).isEqualTo(1);
 
         topics.permission(4);
         registrar.changed();
         advance(MOMENT);
         assertThat(server.topics.values()).allMatch(topic -> topic.permission() == 4);
-        server.asked();
+        server.takeRequests();
         advance(Duration.ofSeconds(5));
-        assertThat(server.asked()).containsExactly("322");
-        assertThat(server.mostUnderWay).isEqualTo(1);
+        assertThat(server.takeRequests()).containsExactly("322");
+        assertThat(server.maxInFlight).isEqualTo(1);
     }
 
     @Test
@@ -368,12 +368,12 @@ class RegistrarTest {
     }
 
     @Test
-    void theTableOfOrderedTopicsIsHandedOnWithEachRegistration() {
+    void tableOfOrderedTopicsIsPassedOnWithEachRegistration() {
         FakeNameServer server = server("ns1:9876");
         server.orderTopics = new KvTable(new TreeMap<>(Map.of("t", "b:4"))).encode();
         start(RegistrarSettings.DEFAULT);
         advance(Duration.ofSeconds(30));
-        assertThat(heard).containsExactly("{t=b:4}", "{t=b:4}");
+        assertThat(orderTables).containsExactly("{t=b:4}", "{t=b:4}");
         server.orderTopics = new byte[] {'['};
         topics.put(Topics.topic("t", 6));
         advance(Duration.ofSeconds(30));
@@ -389,100 +389,100 @@ class RegistrarTest {
     }
 
     @Test
-    void leaveIsTakenOfAllInParallelWithinTheBound() {
+    void unregistersFromAllInParallelWithinTheTimeout() {
         FakeNameServer good = server("good:1");
         FakeNameServer hanging = server("hanging:1");
         FakeNameServer dead = server("dead:1");
-        dead.mood = FakeNameServer.Mood.DOWN;
+        dead.mode = FakeNameServer.Mode.DOWN;
         Registrar registrar = start(RegistrarSettings.DEFAULT);
-        hanging.mood = FakeNameServer.Mood.SILENT;
-        CompletableFuture<Farewell> farewell = registrar.unregister(Duration.ofSeconds(3));
+        hanging.mode = FakeNameServer.Mode.UNRESPONSIVE;
+        CompletableFuture<Farewell> result = registrar.unregister(Duration.ofSeconds(3));
         advance(Duration.ZERO);
-        assertThat(good.asked()).contains("104");
-        assertThat(farewell).isNotDone();
+        assertThat(good.takeRequests()).contains("104");
+        assertThat(result).isNotDone();
         advance(Duration.ofSeconds(3));
-        assertThat(farewell).isCompleted();
-        assertThat(farewell.join().told()).containsExactly("good:1");
-        assertThat(farewell.join().untold()).containsKeys("hanging:1", "dead:1");
-        assertThat(farewell.join().untold().get("hanging:1")).contains("3000 ms");
+        assertThat(result).isCompleted();
+        assertThat(result.join().told()).containsExactly("good:1");
+        assertThat(result.join().untold()).containsKeys("hanging:1", "dead:1");
+        assertThat(result.join().untold().get("hanging:1")).contains("3000 ms");
 
         registrar.changed();
         advance(Duration.ofMinutes(2));
-        assertThat(good.asked()).isEmpty();
+        assertThat(good.takeRequests()).isEmpty();
         assertThat(good.connections() + hanging.connections()).isZero();
         assertThat(registrar.status()).noneMatch(NameServerStatus::registered);
     }
 
     @Test
-    void leaveIsTakenAfterTheRegistrationThatIsUnderWay() {
+    void unregistersAfterTheRegistrationInFlight() {
         FakeNameServer server = server("ns1:9876");
         Registrar registrar = start(RegistrarSettings.DEFAULT);
         server.waiting = new ArrayList<>();
         registrar.changed();
         advance(MOMENT);
-        server.asked();
-        CompletableFuture<Void> announced = registrar.announced(Duration.ofSeconds(2));
+        server.takeRequests();
+        CompletableFuture<Void> registered = registrar.announced(Duration.ofSeconds(2));
         advance(Duration.ZERO);
-        assertThat(announced).isNotDone();
-        CompletableFuture<Farewell> farewell = registrar.unregister(Duration.ofSeconds(3));
+        assertThat(registered).isNotDone();
+        CompletableFuture<Farewell> result = registrar.unregister(Duration.ofSeconds(3));
         advance(Duration.ZERO);
         assertThat(server.waiting).hasSize(1);
-        assertThat(announced).as("who waits for an announcement").isCompleted();
-        server.answerAll();
+        assertThat(registered).as("a caller that waits for the registration").isCompleted();
+        server.respondToAll();
         advance(Duration.ZERO);
-        server.answerAll();
+        server.respondToAll();
         advance(Duration.ZERO);
-        assertThat(server.asked()).containsExactly("103 6", "104");
-        assertThat(farewell.join().told()).containsExactly("ns1:9876");
+        assertThat(server.takeRequests()).containsExactly("103 6", "104");
+        assertThat(result.join().told()).containsExactly("ns1:9876");
     }
 
     @Test
-    void aConnectionThatComesAfterTheLeaveWasGivenUpIsClosedUnused() {
+    void connectionThatOpensAfterTheUnregisterTimeoutIsClosedUnused() {
         FakeNameServer server = server("ns1:9876");
         server.waiting = new ArrayList<>();
         Registrar registrar = start(RegistrarSettings.DEFAULT);
-        CompletableFuture<Farewell> farewell = registrar.unregister(Duration.ofSeconds(3));
+        CompletableFuture<Farewell> result = registrar.unregister(Duration.ofSeconds(3));
         advance(Duration.ofSeconds(3));
-        assertThat(farewell.join().untold()).containsKey("ns1:9876");
+        assertThat(result.join().untold()).containsKey("ns1:9876");
 
-        server.answerAll();
+        server.respondToAll();
         advance(Duration.ZERO);
-        server.answerAll();
+        server.respondToAll();
         advance(Duration.ZERO);
         assertThat(server.connections()).isZero();
-        assertThat(server.asked()).isEmpty();
+        assertThat(server.takeRequests()).isEmpty();
     }
 
     @Test
     void theListOfNameServersCanChange() {
         FakeNameServer one = server("ns1:1");
         Registrar registrar = start(RegistrarSettings.DEFAULT);
-        one.asked();
+        one.takeRequests();
         FakeNameServer two = server("ns2:1");
         registrar.nameServers(List.of("ns2:1"));
         advance(Duration.ZERO);
-        assertThat(one.asked()).containsExactly("104");
+        assertThat(one.takeRequests()).containsExactly("104");
         assertThat(one.connections()).isZero();
         assertThat(two.topics).hasSize(6);
         assertThat(registrar.status()).extracting(NameServerStatus::address).containsExactly("ns2:1");
     }
 
     @Test
-    void aNameThatMeansAnotherHostIsFollowed() {
+    void nameThatResolvesToAnotherHostIsFollowed() {
         FakeNameServer server = server("ns1:9876");
         lookedUp = Set.of("10.0.0.1", "10.0.0.2");
         start(RegistrarSettings.DEFAULT);
         advance(Duration.ofMinutes(3));
-        assertThat(server.asked().stream().filter("connected"::equals)).hasSize(1);
+        assertThat(server.takeRequests().stream().filter("connected"::equals)).hasSize(1);
         lookedUp = Set.of("10.0.0.2");
         advance(Duration.ofSeconds(30));
-        assertThat(server.asked()).doesNotContain("connected");
+        assertThat(server.takeRequests()).doesNotContain("connected");
         server.host = "10.0.0.2";
         advance(Duration.ofSeconds(31));
-        assertThat(server.asked()).contains("connected");
+        assertThat(server.takeRequests()).contains("connected");
         assertThat(server.connections()).isEqualTo(1);
         advance(Duration.ofMinutes(3));
-        assertThat(server.asked()).doesNotContain("connected");
+        assertThat(server.takeRequests()).doesNotContain("connected");
     }
 
     @Test
@@ -502,15 +502,15 @@ class RegistrarTest {
 
         lookedUp = Set.of("10.0.0.2");
         advance(Duration.ofSeconds(30));
-        assertThat(one.asked()).doesNotContain("104");
+        assertThat(one.takeRequests()).doesNotContain("104");
         advance(Duration.ofSeconds(30));
-        assertThat(one.asked()).contains("104");
+        assertThat(one.takeRequests()).contains("104");
         assertThat(one.connections()).isZero();
 
         lookedUp = Set.of();
         advance(Duration.ofMinutes(5));
         assertThat(registrar.status()).extracting(NameServerStatus::address).containsExactly("10.0.0.2:9876");
-        assertThat(two.asked()).doesNotContain("104");
+        assertThat(two.takeRequests()).doesNotContain("104");
     }
 
     @Test
@@ -528,16 +528,16 @@ class RegistrarTest {
     }
 
     @Test
-    void aNameThatNobodyAnswersForHoldsUpNoOther() {
+    void hangingLookupDelaysNoOther() {
         FakeNameServer server = server("10.0.0.1:9876");
         lookedUp = Set.of("10.0.0.1");
         Registrar registrar = registrar(RegistrarSettings.DEFAULT, topics);
-        registrar.startBehind(List.of(SILENT + ":9876", "ns:9876"));
+        registrar.startBehind(List.of(HANGING_HOST + ":9876", "ns:9876"));
         advance(Duration.ZERO);
         assertThat(server.topics).hasSize(6);
     }
 
-    /** As many as there must be for one to be sent without the others. */
+    /** Enough topics for a single one to be sent without the others. */
     private void putThousandTopics() {
         for (int i = 0; i < 1_000; i++) {
             topics.put(Topics.topic("t" + i, 6));
@@ -562,7 +562,7 @@ class RegistrarTest {
                 new BrokerIdentity(Topics.CLUSTER, Topics.BROKER, "b:10911"),
                 settings,
                 state,
-                table -> heard.add(table.toString()),
+                table -> orderTables.add(table.toString()),
                 calls,
                 new Registrar.Tools(this::connect, this::lookUp, clock, scheduler, new Random(1)));
     }
@@ -573,7 +573,7 @@ class RegistrarTest {
     }
 
     private CompletableFuture<Set<String>> lookUp(String host) {
-        if (host.equals(SILENT)) {
+        if (host.equals(HANGING_HOST)) {
             return new CompletableFuture<>();
         }
         return lookedUp.isEmpty()
@@ -583,7 +583,7 @@ class RegistrarTest {
 
     private void advance(Duration duration) {
         scheduler.advance(duration);
-        // What falls due by what ran last.
+        // Runs the tasks that the last ones scheduled.
         scheduler.advance(Duration.ZERO);
     }
 }

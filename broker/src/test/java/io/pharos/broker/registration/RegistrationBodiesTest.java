@@ -15,22 +15,22 @@ import org.junit.jupiter.api.Test;
 /** Registrations that are too large for one body. */
 class RegistrationBodiesTest {
     @Test
-    void piecesHoldAllTopicsWhereverTheBoundIs() {
+    void piecesHoldAllTopicsForAnySizeLimit() {
         Map<String, TopicConfig> topics = new TreeMap<>();
         for (int i = 0; i < 20; i++) {
-            // With a flag that the deflated form has no room for.
+            // With a flag that the deflated form lacks.
             topics.put("t" + i, new TopicConfig("t" + i, 4, 4, 6, 1, false, "SINGLE_TAG", Map.of()));
         }
-        Registration whole = new Registration(new DataVersion(0, 1_700_000_000_000L, 1), topics, Map.of(), List.of());
+        Registration full = new Registration(new DataVersion(0, 1_700_000_000_000L, 1), topics, Map.of(), List.of());
         for (int bound = 500; bound < 1_000; bound++) {
-            Map<String, TopicConfig> told = new TreeMap<>();
-            for (Announcement.Body piece :
-                    new RegistrationBodies(new RegistrarSettings.Size(bound, 8, 1_000)).of(whole)) {
+            Map<String, TopicConfig> registered = new TreeMap<>();
+            for (EncodedRegistration.Body piece :
+                    new RegistrationBodies(new RegistrarSettings.Size(bound, 8, 1_000)).of(full)) {
                 assertThat(piece.bytes().remaining()).isLessThanOrEqualTo(bound);
-                told.putAll(RegistrationCodec.decode(Command.VERSION, piece.compressed(), piece.bytes())
+                registered.putAll(RegistrationCodec.decode(Command.VERSION, piece.compressed(), piece.bytes())
                         .topics());
             }
-            assertThat(told).as("bound %d", bound).isEqualTo(topics);
+            assertThat(registered).as("bound %d", bound).isEqualTo(topics);
         }
     }
 }

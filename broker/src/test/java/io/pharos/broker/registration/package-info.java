@@ -1,4 +1,4 @@
-/** Tests of the broker towards the name servers. */
+/** Tests of the registration with name servers. */
 @NullMarked
 package io.pharos.broker.registration;
 

@@ -108,7 +108,7 @@ class BatchEquivalenceTest {
                 .isEqualTo(Map.of("UNIQ_KEY", "old", "MSG_REGION", "region", "TRACE_ON", "true", "CLUSTER", "cluster"));
     }
 
-    /** The value 0 asks for no delay or transaction, which a batch would refuse. */
+    /** The value 0 requests no delay or transaction, which a batch would refuse. */
     private static String randomProperties(Random random) {
         StringBuilder text = new StringBuilder();
         if (random.nextInt(10) > 0) {

@@ -11,7 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DecodableTest {
-    /** As the original's compressors of 5.5.0 begin, by the flags that its producers give them; the first is that of 4.x. */
+    /**
+     * The first bytes from Apache RocketMQ 5.5.0's compressors, by the flags that its producers set. The first is
+     * 4.x's.
+     */
     private static final Map<Integer, List<String>> COMPRESSED = Map.of(
             0x001, List.of("78 01 03 00 00", "78 5e ed c1 31", "78 da 63 00 00"),
             0x301, List.of("78 01 03 00 00", "78 5e ed c1 31", "78 da 63 00 00"),
@@ -24,7 +27,7 @@ class DecodableTest {
     }
 
     @Test
-    void aBodyIsCompressedAsItsFlagsSayOrRefused() {
+    void bodyMustBeCompressedAsItsFlagsIndicate() {
         COMPRESSED.forEach((flags, bodies) -> bodies.forEach(body -> {
             Decodable.check(flags, bytes(body));
             for (int other : List.of(0x001, 0x101, 0x201, 0x301, 0x401, 0x701)) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replies, to clients that are there and to others. */
+/** Tests replies to connected and disconnected clients. */
 class ReplyHandlersTest {
     private static final String TOPIC = "cluster_REPLY_TOPIC";
     private static final String PROPERTIES = "CORRELATION_ID\u0001id\u0002REPLY_TO_CLIENT\u0001asking\u0002";
@@ -36,13 +36,13 @@ class ReplyHandlersTest {
     private Path folder;
 
     private MessagingFixture broker;
-    private FakeConnection asking;
+    private FakeConnection requester;
 
     @BeforeEach
     void open() throws Exception {
         broker = new MessagingFixture(folder);
-        asking = new FakeConnection(7, broker.clock);
-        broker.requesters.put("asking", asking);
+        requester = new FakeConnection(7, broker.clock);
+        broker.requesters.put("asking", requester);
     }
 
     @AfterEach
@@ -54,24 +54,24 @@ class ReplyHandlersTest {
         return broker.ask(message(Form.REPLY_SHORT, TOPIC, 0, properties, bytes("answer")), broker.client);
     }
 
-    private static Command answer(int code, String remark) {
+    private static Command responseWith(int code, String remark) {
         return Command.response(1, new Reply(code, remark, ExtFields.EMPTY, Command.NO_BODY));
     }
 
-    private void assertFailedAndStored(CompletableFuture<Reply> answer, String remark) throws Exception {
-        assertThat(answer.join().code()).isEqualTo(1);
-        assertThat(answer.join().remark()).isEqualTo(remark);
+    private void assertFailedAndStored(CompletableFuture<Reply> response, String remark) throws Exception {
+        assertThat(response.join().code()).isEqualTo(1);
+        assertThat(response.join().remark()).isEqualTo(remark);
         assertThat(broker.records(TOPIC, 0)).hasSize(1);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"REPLY", "REPLY_SHORT"})
-    void aReplyIsPassedOnAndStoredAndAnsweredWhenTheClientHasIt(Form form) throws Exception {
+    void replyIsForwardedAndStoredAndAcknowledgedOnceTheClientHasIt(Form form) throws Exception {
         ByteBuffer sent = bytes("answer");
-        CompletableFuture<Reply> answer = broker.ask(message(form, TOPIC, 0, PROPERTIES, sent), broker.client);
-        assertThat(answer).isNotDone();
+        CompletableFuture<Reply> response = broker.ask(message(form, TOPIC, 0, PROPERTIES, sent), broker.client);
+        assertThat(response).isNotDone();
 
-        PushReply push = asking.lastOf(PushReply.class);
+        PushReply push = requester.lastOf(PushReply.class);
         assertThat(push.reply().topic()).isEqualTo(TOPIC);
         assertThat(push.bornHost()).isEqualTo(broker.client.peer());
         assertThat(push.storeHost()).isEqualTo("10.0.0.1:10911");
@@ -89,14 +89,14 @@ class ReplyHandlersTest {
                 .as("the frame may be gone before it is written")
                 .isEqualTo("answer");
 
-        asking.answer(answer(0, ""));
+        requester.respond(responseWith(0, ""));
 
-        assertThat(SendMessage.Answer.from(answer.join().ext()).queueOffset()).isZero();
+        assertThat(SendMessage.Answer.from(response.join().ext()).queueOffset()).isZero();
         assertThat(body(broker.records(TOPIC, 0).get(0))).isEqualTo("answer");
     }
 
     @Test
-    void whoSentAReplyToAClientThatIsGoneIsToldAndTheReplyIsStored() throws Exception {
+    void replyToADisconnectedClientFailsAndIsStored() throws Exception {
         broker.requesters.clear();
         assertFailedAndStored(
                 reply(PROPERTIES),
@@ -111,34 +111,34 @@ class ReplyHandlersTest {
     }
 
     @Test
-    void aClientThatDoesNotTakeItIsNamed() throws Exception {
-        CompletableFuture<Reply> answer = reply(PROPERTIES);
-        asking.answer(answer(1, "process reply message fail"));
-        assertFailedAndStored(answer, "push reply message to asking fail: process reply message fail");
+    void clientThatRejectsTheReplyIsNamed() throws Exception {
+        CompletableFuture<Reply> response = reply(PROPERTIES);
+        requester.respond(responseWith(1, "process reply message fail"));
+        assertFailedAndStored(response, "push reply message to asking fail: process reply message fail");
     }
 
     @Test
-    void aClientThatDoesNotAnswerIsNamed() throws Exception {
-        CompletableFuture<Reply> answer = reply(PROPERTIES);
-        asking.fail(new TimeoutException("no answer in 10000 ms"));
+    void clientThatDoesNotRespondIsNamed() throws Exception {
+        CompletableFuture<Reply> response = reply(PROPERTIES);
+        requester.fail(new TimeoutException("no answer in 10000 ms"));
         assertFailedAndStored(
-                answer,
+                response,
                 "push reply message to asking fail: java.util.concurrent.TimeoutException: no answer in 10000 ms");
     }
 
     @Test
-    void aReplyThatTheStoreRefusesIsPassedOnAllTheSame() throws Exception {
-        CompletableFuture<Reply> answer = reply(PROPERTIES + "x\u0001" + "y".repeat(33_000));
-        asking.answer(answer(0, ""));
+    void replyThatTheStoreRejectsIsStillForwarded() throws Exception {
+        CompletableFuture<Reply> response = reply(PROPERTIES + "x\u0001" + "y".repeat(33_000));
+        requester.respond(responseWith(0, ""));
 
-        assertThat(SendMessage.Answer.from(answer.join().ext()).msgId()).isEqualTo("0");
+        assertThat(SendMessage.Answer.from(response.join().ext()).msgId()).isEqualTo("0");
         assertThat(broker.records(TOPIC, 0)).isEmpty();
     }
 
     @Test
-    void aReplyThatMayNotBeSentIsHeardByNobody() {
+    void forbiddenReplyIsNotForwarded() {
         broker.permission = 4;
         assertThat(reply(PROPERTIES).join().code()).isEqualTo(16);
-        assertThat(asking.received()).isEmpty();
+        assertThat(requester.received()).isEmpty();
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Messages that consumers could do nothing with, by either of the two ways in which they come back. */
+/** Tests retries and dead letters, both by send-back and by a send to the retry topic. */
 class RetryingTest {
     private static final String DELAYED = "SCHEDULE_TOPIC_XXXX";
 
@@ -78,9 +78,9 @@ class RetryingTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, 3", "2, 0, 5", "0, 7, 7", "2, 7, 7", "15, 0, 18"})
-    void itComesAgainLaterEachTimeUnlessItSaysWhen(int times, int asked, int level) throws Exception {
+    void retryDelayGrowsUnlessALevelIsRequested(int times, int requested, int level) throws Exception {
         MessageRecord failed = stored(times);
-        assertThat(sendBack(failed.physicalOffset(), asked, null).code()).isZero();
+        assertThat(sendBack(failed.physicalOffset(), requested, null).code()).isZero();
 
         MessageRecord waiting = broker.records(DELAYED, level - 1).get(0);
         assertThat(body(waiting)).isEqualTo("body");
@@ -96,7 +96,8 @@ class RetryingTest {
 
     @ParameterizedTest
     @CsvSource({"16, 0, -1, 1", "3, 0, 3, 1", "0, -1, -1, 1", "0, 0, -1, 0"})
-    void itIsADeadLetterAfterTheLastTryOrWhenNobodyWantsIt(int times, int level, int max, int queues) throws Exception {
+    void messageBecomesADeadLetterAfterTheLastRetryOrWithoutRetries(int times, int level, int max, int queues)
+            throws Exception {
         broker.retry = new Retry(queues, 16, false);
         MessageRecord failed = stored(times);
         assertThat(sendBack(failed.physicalOffset(), level, max < 0 ? null : (Integer) max)
@@ -110,7 +111,7 @@ class RetryingTest {
     }
 
     @Test
-    void oneWithAZeroInItsPropertiesComesAgainWithoutTheZero() throws Exception {
+    void nulInPropertiesIsRemovedFromTheRetry() throws Exception {
         MessageRecord failed = stored(0);
         MessagingFixture.zeroKey(folder);
         assertThat(sendBack(failed.physicalOffset(), 0, null).code()).isZero();
@@ -121,7 +122,7 @@ class RetryingTest {
     }
 
     @Test
-    void aConsumerMaySendOneWithAZeroToTheRetryTopicToo() throws Exception {
+    void sendToTheRetryTopicMayHaveNulInItsProperties() throws Exception {
         assertThat(broker.ask(message("%RETRY%g", "KEYS\u0001k\0\u0002", "body"))
                         .code())
                 .isZero();
@@ -130,7 +131,7 @@ class RetryingTest {
     }
 
     @Test
-    void aConsumerHearsThatItIsKeptWhenTheDiskHasIt() throws Exception {
+    void sendBackIsAcknowledgedAfterTheFlush() throws Exception {
         try (MessagingFixture sync =
                 new MessagingFixture(folder.resolve("sync"), new PullSettings(true, 1_000, true, 100), true)) {
             sync.ask(message("T", "", "body"), sync.client).get();
@@ -170,7 +171,7 @@ class RetryingTest {
     }
 
     @Test
-    void bytesThatAreNoMessageDoNotComeBack() throws Exception {
+    void sendBackOfAnOffsetWithoutAMessageFails() throws Exception {
         MessageRecord failed = stored(0);
         long end = broker.store.logEnd();
         for (long offset : new long[] {failed.physicalOffset() + 1, end, Long.MAX_VALUE}) {
@@ -193,7 +194,7 @@ class RetryingTest {
 
     @ParameterizedTest
     @CsvSource({"0, %RETRY%g", "-1, %DLQ%g"})
-    void aTopicThatMayNotBeWrittenTakesNothingBack(int level, String topic) throws Exception {
+    void sendBackToAReadOnlyTopicIsRejected(int level, String topic) throws Exception {
         MessageRecord failed = stored(0);
         broker.topics.put(new TopicConfig(topic, 1, 1, 4, 0, false, "SINGLE_TAG", Map.of()));
         Reply refused = sendBack(failed.physicalOffset(), level, null);
@@ -202,9 +203,9 @@ class RetryingTest {
     }
 
     @Test
-    void oneHostCannotUseUpTheTopicsThatThereMayBeWithMadeUpGroups() throws Exception {
+    void oneHostCannotUseUpTheTopicQuotaWithInventedGroups() throws Exception {
         MessageRecord failed = stored(0);
-        for (int i = 0; i < MessagingFixture.MOST_TOPICS; i++) {
+        for (int i = 0; i < MessagingFixture.MAX_TOPICS; i++) {
             String group = "g" + i;
             int level = i % 2 == 0 ? 0 : -1;
             assertThat(sendBack(failed.physicalOffset(), group, level, null).code())

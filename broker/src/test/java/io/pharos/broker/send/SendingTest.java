@@ -57,18 +57,18 @@ class SendingTest {
         broker.close();
     }
 
-    private static SendMessage.Answer answer(Reply reply) {
+    private static SendMessage.Answer header(Reply reply) {
         assertThat(reply.code()).as(String.valueOf(reply.remark())).isZero();
         return SendMessage.Answer.from(reply.ext());
     }
 
-    private static void assertRefused(Reply reply, int code, String why) {
-        assertThat(reply.remark()).contains(why);
+    private static void assertRefused(Reply reply, int code, String remark) {
+        assertThat(reply.remark()).contains(remark);
         assertThat(reply.code()).isEqualTo(code);
     }
 
     @Test
-    void theFirstMessageToAQueueAfterARestartIsStoredWhereItComesInSoThatNoneOvertakesIt() throws Exception {
+    void firstSendAfterRestartStaysOnTheEventLoop() throws Exception {
         assertThat(broker.ask(message("T", "", "before")).code()).isZero();
         broker.close();
         broker = new MessagingFixture(folder);
@@ -78,12 +78,12 @@ class SendingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LONG", "SHORT"})
-    void aMessageIsStoredAsItWasSentAndAnsweredWithItsPlace(Form form) throws Exception {
-        String unused = answer(broker.ask(message("T", "", "before"))).msgId();
+    void messageIsStoredAsSentAndAcknowledgedWithItsPosition(Form form) throws Exception {
+        String unused = header(broker.ask(message("T", "", "before"))).msgId();
         Reply reply = broker.ask(message(form, "T", 3, "KEYS\u0001k\u0002UNIQ_KEY\u0001u\u0002", bytes("body")));
 
         MessageRecord stored = broker.records("T", 3).get(0);
-        assertThat(answer(reply))
+        assertThat(header(reply))
                 .isEqualTo(new SendMessage.Answer(
                         MessageId.text(MessagingFixture.HOST, stored.physicalOffset()), 3, 0, "u", "region", true));
         assertThat(body(stored)).isEqualTo("body");
@@ -107,7 +107,7 @@ class SendingTest {
 
     @Test
     void aMessageWithoutAUniqueKeyGetsOneThatIsUnique() throws Exception {
-        List<String> keys = Stream.generate(() -> answer(broker.ask(message("T", "KEYS\u0001k", "body"))))
+        List<String> keys = Stream.generate(() -> header(broker.ask(message("T", "KEYS\u0001k", "body"))))
                 .limit(100)
                 .map(SendMessage.Answer::transactionId)
                 .toList();
@@ -121,9 +121,9 @@ class SendingTest {
     }
 
     @Test
-    void whatABrokerSaysOfItselfIsNotTakenFromAClient() throws Exception {
+    void brokerPropertiesFromAClientAreReplaced() throws Exception {
         String sent = "CLUSTER\u0001other\u0002MSG_REGION\u0001other\u0002POP_CK\u0001receipt\u0002a\u0001b\u0002";
-        String unused = answer(broker.ask(message("T", sent, "body"))).msgId();
+        String unused = header(broker.ask(message("T", sent, "body"))).msgId();
         assertThat(MessageProperties.parse(broker.records("T", 0).get(0).properties()))
                 .containsEntry("CLUSTER", "cluster")
                 .containsEntry("MSG_REGION", "region")
@@ -144,7 +144,7 @@ class SendingTest {
                 Arguments.of(message("T", "TIMER_DELIVER_MS\u00015\u0002", "a"), 16, "timed"),
                 Arguments.of(message(Form.LONG, "T", 4, "", bytes("a")), 29, "queueId[4] is illegal"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", bytes("a")), 13, "message 1 of the batch"),
-                Arguments.of(flagged("T", 0x1, bytes("plain")), 13, "the body is compressed"),
+                Arguments.of(flagged("T", 0x1, bytes("plain")), 13, "mark the body as compressed"),
                 Arguments.of(
                         message(Form.BATCH, "T", 0, "DELAY\u00011\u0002", summed("a", 0)),
                         13,
@@ -174,15 +174,15 @@ class SendingTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void whatCannotBeTakenIsRefusedByNameAndNothingIsStored(SendMessage request, int code, String why) {
-        assertRefused(broker.ask(request), code, why);
+    void invalidSendIsRejectedWithTheReasonAndNothingIsStored(SendMessage request, int code, String remark) {
+        assertRefused(broker.ask(request), code, remark);
         assertThat(broker.store.logEnd()).isZero();
         assertThat(broker.heard).isEmpty();
     }
 
     @Test
     void aTopicIsCreatedByItsFirstMessageWhereThatIsAllowed() throws Exception {
-        assertThat(answer(broker.ask(message("new", "", "a"))).queueOffset()).isZero();
+        assertThat(header(broker.ask(message("new", "", "a"))).queueOffset()).isZero();
         assertThat(broker.topics.find("new"))
                 .isEqualTo(new TopicConfig("new", 4, 4, 6, 0, false, "SINGLE_TAG", Map.of()));
         broker.topics.autoCreate(false);
@@ -192,7 +192,7 @@ class SendingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LONG", "SHORT", "BATCH"})
-    void bothPermissionsAreAskedForEachMessage(Form form) {
+    void bothPermissionsAreCheckedForEachMessage(Form form) {
         SendMessage toKnown = message(form, "T", 0, "", form == Form.BATCH ? batch("", "a") : bytes("a"));
         SendMessage toNew = message(form, "new", 0, "", toKnown.body());
         broker.permission = 4;
@@ -203,14 +203,14 @@ class SendingTest {
         broker.topics.put(new TopicConfig("T", 4, 4, 4, 0, false, "SINGLE_TAG", Map.of()));
         assertRefused(broker.ask(toKnown), 16, "the topic[T] sending message is forbidden");
         broker.topics.put(new TopicConfig("T", 4, 4, 2, 0, false, "SINGLE_TAG", Map.of()));
-        assertThat(answer(broker.ask(toKnown)).queueOffset()).isZero();
+        assertThat(header(broker.ask(toKnown)).queueOffset()).isZero();
     }
 
     @Test
     void aMessageForAnyQueueGoesToOneThatMayBeWritten() throws Exception {
         broker.topics.put(new TopicConfig("T", 8, 2, 6, 0, false, "SINGLE_TAG", Map.of()));
         for (int i = 0; i < 50; i++) {
-            assertThat(answer(broker.ask(message(Form.SHORT, "T", -1, "", bytes("a"))))
+            assertThat(header(broker.ask(message(Form.SHORT, "T", -1, "", bytes("a"))))
                             .queueId())
                     .isBetween(0, 1);
         }
@@ -218,7 +218,7 @@ class SendingTest {
                 .isEqualTo(50);
     }
 
-    /** As the original's clients put batches together, with as many messages as there are bodies. */
+    /** Builds a batch as Apache RocketMQ's clients do, with one message per body. */
     static ByteBuffer batch(String properties, String... bodies) {
         ByteBuffer batch = ByteBuffer.allocate(100_000);
         byte[] pairs = properties.getBytes(StandardCharsets.UTF_8);
@@ -240,14 +240,14 @@ class SendingTest {
     void messagesToATopicThatIsBeingCreatedAreStoredInTheirOrder() throws Exception {
         Deque<Runnable> held = new ArrayDeque<>();
         broker.creating = held::add;
-        List<CompletableFuture<Reply>> answers = new ArrayList<>();
-        answers.add(broker.ask(message("New", "", "m1"), broker.client));
-        answers.add(broker.ask(message("New", "", "m2"), broker.client));
+        List<CompletableFuture<Reply>> responses = new ArrayList<>();
+        responses.add(broker.ask(message("New", "", "m1"), broker.client));
+        responses.add(broker.ask(message("New", "", "m2"), broker.client));
         // As when the first is about to be stored.
         broker.topics.createForSend("New", "TBW102", 4);
-        answers.add(broker.ask(message("New", "", "m3"), broker.client));
+        responses.add(broker.ask(message("New", "", "m3"), broker.client));
         assertThat(broker.ask(message("T", "", "other")).code()).isZero();
-        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        assertThat(responses).noneMatch(CompletableFuture::isDone);
 
         while (!held.isEmpty()) {
             // The last first: a pool has several threads.
@@ -256,9 +256,9 @@ class SendingTest {
         broker.creating = task -> {
             throw new AssertionError("nothing has to be created");
         };
-        answers.add(broker.ask(message("New", "", "m4"), broker.client));
+        responses.add(broker.ask(message("New", "", "m4"), broker.client));
 
-        assertThat(answers).allMatch(answer -> answer.join().code() == 0);
+        assertThat(responses).allMatch(response -> response.join().code() == 0);
         assertThat(broker.records("New", 0)).extracting(MessagingFixture::body).containsExactly("m1", "m2", "m3", "m4");
     }
 
@@ -273,10 +273,10 @@ class SendingTest {
     }
 
     @Test
-    void oneHostCannotUseUpTheTopicsThatThereMayBe() {
+    void oneHostCannotUseUpTheTopicQuota() {
         for (int i = 0; i < 20; i++) {
             assertThat(broker.ask(message("no topic", "", "a")).code()).isEqualTo(29);
-            assertThat(broker.ask(message("New" + i % MessagingFixture.MOST_TOPICS, "", "a"))
+            assertThat(broker.ask(message("New" + i % MessagingFixture.MAX_TOPICS, "", "a"))
                             .code())
                     .isZero();
         }
@@ -301,9 +301,9 @@ class SendingTest {
     }
 
     @Test
-    void aBatchMayAskForItsFirstIdOnly() throws Exception {
+    void batchMayRequestOnlyItsFirstId() throws Exception {
         ByteBuffer body = batch("UNIQ_KEY\u0001u\u0002", "a", "bb");
-        SendMessage.Answer answer = answer(broker.ask(new SendMessage(
+        SendMessage.Answer response = header(broker.ask(new SendMessage(
                 Form.BATCH,
                 "p",
                 "T",
@@ -322,34 +322,37 @@ class SendingTest {
 
         List<MessageRecord> stored = broker.records("T", 2);
         assertThat(stored).extracting(MessageRecord::flag).containsExactly(9, 9);
-        assertThat(answer.msgId())
+        assertThat(response.msgId())
                 .isEqualTo(MessageId.text(MessagingFixture.HOST, stored.get(0).physicalOffset()));
     }
 
     @Test
-    void aBatchIsStoredMessageByMessageAndAnsweredWithAllPlaces() throws Exception {
-        SendMessage.Answer answer =
-                answer(broker.ask(message(Form.BATCH, "T", 2, "", batch("UNIQ_KEY\u0001u\u0002", "a", "bb", "ccc"))));
+    void batchIsStoredMessageByMessageAndAcknowledgedWithAllPositions() throws Exception {
+        SendMessage.Answer response =
+                header(broker.ask(message(Form.BATCH, "T", 2, "", batch("UNIQ_KEY\u0001u\u0002", "a", "bb", "ccc"))));
         List<MessageRecord> stored = broker.records("T", 2);
         assertThat(stored).extracting(MessagingFixture::body).containsExactly("a", "bb", "ccc");
         assertThat(stored).extracting(MessageRecord::queueOffset).containsExactly(0L, 1L, 2L);
         assertThat(stored).extracting(MessageRecord::flag).containsOnly(9);
-        assertThat(answer.msgId())
+        assertThat(response.msgId())
                 .isEqualTo(String.join(
                         ",",
                         stored.stream()
                                 .map(record -> MessageId.text(MessagingFixture.HOST, record.physicalOffset()))
                                 .toList()));
-        assertThat(answer.queueOffset()).isZero();
+        assertThat(response.queueOffset()).isZero();
     }
 
-    /** Of the second message: its size, the length of its body, and that of its properties with the two bytes before it. */
+    /**
+     * The positions in the second message of its size, its body length, and its properties length with the two bytes
+     * before.
+     */
     @ParameterizedTest
     @CsvSource({"0, 28, 2147483647", "16, 2, 2147483647", "20, 4, 32767"})
-    void aBatchWithAForgedLengthIsRefusedAsAWhole(int place, int length, int most) {
+    void aBatchWithAForgedLengthIsRefusedAsAWhole(int position, int length, int max) {
         int second = batch("a\u0001b\u0002", "a").limit();
-        for (int forged : new int[] {-1, length - 1, length + 1, most}) {
-            ByteBuffer batch = batch("a\u0001b\u0002", "a", "bb").putInt(second + place, forged);
+        for (int forged : new int[] {-1, length - 1, length + 1, max}) {
+            ByteBuffer batch = batch("a\u0001b\u0002", "a", "bb").putInt(second + position, forged);
             assertRefused(broker.ask(message(Form.BATCH, "T", 0, "", batch)), 13, "message 2 of the batch");
         }
         assertThat(broker.store.logEnd()).isZero();
@@ -359,7 +362,7 @@ class SendingTest {
     }
 
     @Test
-    void ofADiskThatHangsThoseHearWhoWaitForItAndThoseWhoCome() throws Exception {
+    void hangingDiskTimesOutWaitingSendsAndRejectsNewOnes() throws Exception {
         HangingDisk disk = new HangingDisk(folder);
         try (MessagingFixture slow =
                 new MessagingFixture(disk.root().resolve("slow"), new PullSettings(true, 1_000, true, 100), true)) {
@@ -379,11 +382,11 @@ class SendingTest {
     }
 
     @Test
-    void ofAFullDiskProducersHearSoThatTheyTryAnotherBroker() throws Exception {
+    void fullDiskMakesProducersTryAnotherBroker() throws Exception {
         FullDisk disk = new FullDisk();
         Path root = disk.wrapPath(folder).resolve("full");
         try (MessagingFixture full = new MessagingFixture(root, new PullSettings(true, 1_000, true, 100), false)) {
-            // To a topic that is there, and to some that are not: no message is left to create them for.
+            // To an existing topic and to missing ones, which must not be created for a rejected message.
             full.topics.createForRetry("%RETRY%dead", 1);
             full.retry = new RetryGroups.Retry(0, 0, false);
             for (String topic : List.of("T", "New", "%RETRY%new", "%RETRY%dead")) {
@@ -397,9 +400,9 @@ class SendingTest {
     }
 
     @Test
-    void aDelayedMessageWaitsAndIsAnsweredAsIfItHadArrived() throws Exception {
-        SendMessage.Answer answer = answer(broker.ask(message("T", "DELAY\u00013\u0002", "later")));
-        assertThat(answer.queueId()).isZero();
+    void delayedMessageWaitsAndIsAcknowledgedLikeAnyOther() throws Exception {
+        SendMessage.Answer response = header(broker.ask(message("T", "DELAY\u00013\u0002", "later")));
+        assertThat(response.queueId()).isZero();
         assertThat(broker.records("T", 0)).isEmpty();
         assertThat(broker.records("SCHEDULE_TOPIC_XXXX", 2))
                 .singleElement()

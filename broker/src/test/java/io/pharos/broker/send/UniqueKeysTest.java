@@ -20,7 +20,7 @@ class UniqueKeysTest {
         // The clocks were put forward on the 29th.
         "2026-03-31T21:59:59.999Z, Europe/Berlin, 2674799999",
     })
-    void aKeySaysHowLongAgoTheMonthBeganHere(Instant now, String zone, long millis) {
+    void keyHoldsTheTimeSinceTheStartOfTheLocalMonth(Instant now, String zone, long millis) {
         ManualClock clock = new ManualClock();
         clock.jumpWallTo(now.toEpochMilli());
 

@@ -1,4 +1,4 @@
-/** Tests of what comes in: refusals, what is stored, and what comes back. */
+/** Tests of sends: rejections, stored messages and retries. */
 @NullMarked
 package io.pharos.broker.send;
 

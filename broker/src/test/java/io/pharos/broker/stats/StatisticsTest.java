@@ -31,7 +31,7 @@ class StatisticsTest {
     }
 
     @Test
-    void whatIsCountedShowsWithTheNextSample() {
+    void countsBecomeVisibleWithTheNextSample() {
         statistics.stored("T", 0, 3, 300);
         statistics.stored("T", 1, 1, 100);
 
@@ -66,7 +66,7 @@ class StatisticsTest {
     }
 
     @Test
-    void groupsThatAreNotThereHaveNoCountersOfTheirOwn() {
+    void unknownGroupsHaveNoCounters() {
         statistics.given("made-up", "T", 0, 2, 10);
         statistics.sentBack("made-up", "T", true);
 
@@ -101,7 +101,7 @@ class StatisticsTest {
     }
 
     @Test
-    void whatWasNeverCountedOrHasNoSuchNameIsNotThere() {
+    void uncountedOrUnknownStatisticIsAbsent() {
         statistics.stored("T", 0, 1, 1);
         statistics.sentBack("G", "T", false);
 
@@ -116,7 +116,7 @@ class StatisticsTest {
     }
 
     @Test
-    void whatIsDeletedIsForgotten() {
+    void deletedTopicsAndGroupsAreForgotten() {
         statistics.stored("T", 0, 1, 1);
         statistics.given("G", "T", 0, 1, 1);
         statistics.given("H", "U", 0, 1, 1);

@@ -1,4 +1,4 @@
-/** Tests of what is counted, under a clock that is moved by hand. */
+/** Tests of the statistics, with a manual clock. */
 @NullMarked
 package io.pharos.broker.stats;
 

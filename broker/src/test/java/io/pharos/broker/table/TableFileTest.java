@@ -18,12 +18,12 @@ class TableFileTest {
     private final MemoryFileOps files = new MemoryFileOps();
 
     @Test
-    void whereThereNeverWasOneThereIsNone() throws IOException {
+    void missingFileLoadsAsEmpty() throws IOException {
         assertThat(open().load("to start without topics")).isEmpty();
     }
 
     @Test
-    void noStartGoesOnWithoutWhatIsDamagedUntilSomebodyDecides() throws IOException {
+    void corruptFileFailsEveryStartupUntilAnOperatorActs() throws IOException {
         files.put(FILE, "");
         for (int start = 0; start < 3; start++) {
             assertThatThrownBy(() -> open().load("to start without topics"))

@@ -31,7 +31,7 @@ class TopicsTest {
 
     private final MemoryFileOps files = new MemoryFileOps();
     private final ManualClock clock = new ManualClock();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> changed = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -57,7 +57,7 @@ class TopicsTest {
     /** Restarts after a crash. */
     private Topics open(TopicSettings settings, TableQuota quota) throws IOException {
         topics = log.start(() -> log.attach(Topics.open(FILE, settings, files, clock, quota)));
-        topics.onChange(told::add);
+        topics.onChange(changed::add);
         return topics;
     }
 
@@ -87,7 +87,7 @@ class TopicsTest {
     }
 
     @Test
-    void aBrokerHasItsOwnTopicsFromTheStart() throws IOException {
+    void systemTopicsExistFromStartup() throws IOException {
         assertThat(topics.systemTopics())
                 .contains("TBW102", "BenchmarkTest", "SELF_TEST_TOPIC", "c", "b", "TRACE", "c_REPLY_TOPIC");
         assertThat(topics.all().keySet()).containsAll(topics.systemTopics());
@@ -98,7 +98,7 @@ class TopicsTest {
     }
 
     @Test
-    void theSettingsOfALaterStartHoldForTheTopicsThatTheyAreAbout() throws IOException {
+    void systemTopicsFollowTheSettingsAfterARestart() throws IOException {
         TopicSettings others = new TopicSettings("c", "b", true, 16, false, true, "TRACE", 18);
         Topics later = open(others, TableQuota.UNLIMITED);
         assertThat(later.createForSend("A", "TBW102", 100)).isEqualTo(topic("A", 16));
@@ -107,7 +107,7 @@ class TopicsTest {
     }
 
     @Test
-    void eachDelayLevelThatThereEverWasHasAQueue() throws IOException {
+    void delayTopicKeepsAQueueForEveryEarlierLevel() throws IOException {
         for (int levels : List.of(20, 5)) {
             TopicSettings others = new TopicSettings("c", "b", true, 8, true, false, "TRACE", levels);
             assertThat(open(others, TableQuota.UNLIMITED).writeQueues("SCHEDULE_TOPIC_XXXX"))
@@ -116,22 +116,22 @@ class TopicsTest {
     }
 
     @Test
-    void aTopicForRetriesHasNoMoreQueuesThanNameServersTake() {
+    void retryTopicHasNoMoreQueuesThanNameServersAccept() {
         assertThat(topics.createForRetry("%RETRY%g", 2_000_000)).isEqualTo(topic("%RETRY%g", 65_535));
     }
 
     @Test
-    void aChangeIsAnnouncedOnceAndSurvivesACrashBeforeTheSnapshot() throws IOException {
+    void changeIsReportedOnceAndSurvivesACrashBeforeTheSnapshot() throws IOException {
         topics.put(topic("T", 4));
         long version = topics.table().dataVersion().counter();
         topics.put(topic("T", 4));
 
         assertThat(topics.table().dataVersion().counter()).isEqualTo(version);
-        assertThat(told).containsExactly("T");
+        assertThat(changed).containsExactly("T");
         assertThat(open(true).find("T")).isEqualTo(topic("T", 4));
         assertThat(files.text(FILE)).doesNotContain("\"topicName\":\"T\"");
         assertThat(topics.delete("T")).isEqualTo(topic("T", 4));
-        assertThat(told).containsExactly("T", "T");
+        assertThat(changed).containsExactly("T", "T");
         assertThat(topics.delete("T")).isNull();
         assertThat(open(true).find("T")).isNull();
     }
@@ -158,7 +158,7 @@ class TopicsTest {
     }
 
     @Test
-    void whereCreationIsOffNoTemplateCreatesAnythingButRetriesHaveTheirTopics() throws IOException {
+    void withoutAutomaticCreationOnlyRetryTopicsAreCreated() throws IOException {
         topics.put(topic("Wide", 16, 7, Map.of()));
         Topics closed = open(false);
 
@@ -174,7 +174,7 @@ class TopicsTest {
     }
 
     @Test
-    void whoMayNotCreateATopicHearsSoWhileAnotherIsWritten() throws IOException {
+    void forbiddenCreationIsRejectedWhileAnotherTopicIsWritten() throws IOException {
         Topics closed = open(false);
         AtomicInteger refused = new AtomicInteger();
         closed.onChange(name -> {
@@ -204,7 +204,7 @@ class TopicsTest {
                 "T | 4 | -1 | SINGLE_TAG | topic[T] has the permission -1; it is the sum of 4 to read and 2 to write",
                 "T | 4 | 6 | NONE | topic[T] has the topicFilterType[NONE]; it is one of [MULTI_TAG, SINGLE_TAG]"
             })
-    void whatCannotBeATopicIsRefusedByName(String name, int queues, int permission, String filter, String refusal) {
+    void invalidTopicIsRejectedWithTheReason(String name, int queues, int permission, String filter, String refusal) {
         TopicConfig wrong = new TopicConfig(name, queues, queues, permission, 0, false, filter, Map.of());
         long version = topics.table().dataVersion().counter();
 
@@ -215,7 +215,7 @@ class TopicsTest {
     }
 
     @Test
-    void attributesAreThoseThatThisBrokerHeeds() {
+    void onlySupportedAttributesAreAccepted() {
         topics.put(topic("T", 4, 6, Map.of("+message.type", "FIFO")));
         topics.put(topic("T", 5, 6, Map.of()));
 
@@ -231,14 +231,14 @@ class TopicsTest {
     void topicsThatNameServersHaveAsOrderedAreMarkedForGood() throws IOException {
         topics.putAll(List.of(topic("A", 4), topic("B", 4), topic("C", 4)));
         topics.order(Set.of("A"));
-        told.clear();
+        changed.clear();
         long version = topics.table().dataVersion().counter();
 
         topics.order(Set.of("A", "B", "gone"));
         topics.order(Set.of("A", "B", "gone"));
         topics.order(Set.of());
 
-        assertThat(told).containsExactly("B");
+        assertThat(changed).containsExactly("B");
         assertThat(topics.table().dataVersion().counter()).isEqualTo(version + 1);
         assertThat(open(true).all().values().stream().filter(TopicConfig::order).map(TopicConfig::name))
                 .containsExactly("A", "B");
@@ -248,14 +248,14 @@ class TopicsTest {
     void aChangeThatTheLogRefusesHasNoEffect() throws IOException {
         topics.put(topic("T", 4));
         Map<String, TopicConfig> before = topics.all();
-        told.clear();
+        changed.clear();
         log.store().log().fence("no master");
 
         assertRefused(() -> topics.put(topic("T", 9)), 14, "change not stored: no master");
         assertRefused(() -> topics.createForSend("New", "TBW102", 1), 14, "change not stored: no master");
         assertRefused(() -> topics.delete("T"), 14, "change not stored: no master");
 
-        assertThat(told).isEmpty();
+        assertThat(changed).isEmpty();
         assertThat(topics.all()).isEqualTo(before);
         assertThat(open(true).all()).isEqualTo(before);
     }
@@ -272,7 +272,7 @@ class TopicsTest {
     }
 
     @Test
-    void aDamagedFileGivesWayToItsLastGoodGeneration() throws IOException {
+    void corruptFileFallsBackToItsLastValidGeneration() throws IOException {
         topics.put(topic("T", 4));
         log.snapshot();
         files.put(FILE, "{\"topicConfigTable\":{\"T\":");
@@ -283,7 +283,7 @@ class TopicsTest {
     @Test
     void topicsAreNotForgottenWhenNoCopyCanBeRead() {
         topics.put(topic("T", 4));
-        files.damageAll();
+        files.corruptAll();
 
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(() -> open(true))
@@ -293,7 +293,7 @@ class TopicsTest {
     }
 
     @Test
-    void aFileOfTheOriginalIsTakenOverAndHandedBackWithAllThatItSaid() throws IOException {
+    void apacheFileIsLoadedAndWrittenBackWithAllItsFields() throws IOException {
         files.put(FILE, """
             {
             	"dataVersion":{
@@ -321,14 +321,14 @@ class TopicsTest {
             }
             """);
 
-        Topics taken = open(true);
+        Topics loaded = open(true);
 
-        assertThat(taken.table().dataVersion().counter()).isEqualTo(8);
-        assertThat(taken.find("Orders"))
+        assertThat(loaded.table().dataVersion().counter()).isEqualTo(8);
+        assertThat(loaded.find("Orders"))
                 .isEqualTo(new TopicConfig("Orders", 3, 2, 4, 2, true, "SINGLE_TAG", Map.of("message.type", "MIXED")));
-        assertThat(taken.find("Old")).isEqualTo(topic("Old", 16));
-        taken.put(topic("Orders", 5));
-        taken.delete("Old");
+        assertThat(loaded.find("Old")).isEqualTo(topic("Old", 16));
+        loaded.put(topic("Orders", 5));
+        loaded.delete("Old");
         log.snapshot();
         assertThat(files.text(FILE))
                 .contains("\"topicName\":\"Orders\",\"topicSysFlag\":0,\"writeQueueNums\":5,\"tier\":{\"days\":[1,2]}}")
@@ -366,7 +366,7 @@ class TopicsTest {
     }
 
     @Test
-    void thereIsAnEndToTheNumberOfTopics() {
+    void numberOfTopicsIsLimited() {
         List<TopicConfig> many =
                 IntStream.range(0, 250_000).mapToObj(i -> topic("T" + i, 1)).toList();
         int before = topics.all().size();
@@ -375,7 +375,7 @@ class TopicsTest {
                 () -> topics.putAll(many),
                 1,
                 "250000 topics not created: this broker has " + before
-                        + " topics and allows at most 250000; delete those that nobody uses");
+                        + " topics and allows at most 250000; delete unused ones");
     }
 
     private static void assertRefused(Runnable change, int code, String remark) {

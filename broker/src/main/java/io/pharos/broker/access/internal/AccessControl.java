@@ -100,7 +100,7 @@ public final class AccessControl implements AccessGuard {
         return enabled ? this : AccessGuard.OPEN;
     }
 
-    /** Tells the retry topic of a group from that of a pop consumer, which can have the same name. */
+    /** Sets the test that distinguishes a group's retry topic from a pop retry topic, which can have the same name. */
     public void knowGroupsBy(Predicate<String> exists) {
         isGroup = exists;
     }
@@ -208,7 +208,7 @@ public final class AccessControl implements AccessGuard {
         return new Denial(cause.cause(), cause.user(), need, cause.reason());
     }
 
-    /** What a request that has passed may go on doing, for as long as its sender keeps the secret and the rights. */
+    /** The permission of an authorized request, which lasts as long as its sender keeps the secret and the rights. */
     Grant grant(Exchange exchange, List<Need> needed) {
         Account account = accountOf(exchange);
         return new Grant(

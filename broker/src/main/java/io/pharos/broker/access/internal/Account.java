@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who can sign, whatever the source. Immutable.
+ * A principal that can sign requests, from any source. Immutable.
  *
- * @param source {@link UserDetails#STORED}, or the configuration key that brings it
+ * @param source {@link UserDetails#STORED}, or the configuration key that defines it
  * @param secret null if this broker cannot decrypt it
  * @param previous the secret before a rotation; null for none
  * @param previousUntil when that one ends, in milliseconds since 1970

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All who can sign. Where sources share a name, the first decides: the servers' credentials, ACL 1.0 files, stored users, and
- * then the users that the configuration creates. Thread-safe.
+ * All accounts that can sign requests. Where sources share a name, the first decides: the servers' credentials, ACL 1.0
+ * files, stored users, and then the users that the configuration creates. Thread-safe.
  */
 final class Accounts {
     private final Supplier<Credentials> credentials;

@@ -27,7 +27,7 @@ final class Denials {
     private static final long LOG_AGAIN_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private final Clock clock;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Map<Labels, LongAdder> counts = new LinkedHashMap<>();
     private final Cache<Key, Seen> seen = Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -42,7 +42,7 @@ final class Denials {
 
     Denials(Clock clock) {
         this.clock = clock;
-        noise = new LogLimiter(clock, "denied requests", Duration.ofSeconds(10), 20);
+        logLimiter = new LogLimiter(clock, "denied requests", Duration.ofSeconds(10), 20);
         for (Denial.Cause cause : Denial.Cause.values()) {
             counts.put(new Labels(cause, false), new LongAdder());
             counts.put(new Labels(cause, true), new LongAdder());
@@ -70,7 +70,7 @@ final class Denials {
     }
 
     private void log(Key key, String reason) {
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn(
                     "access denied user=[{}] host=[{}] actions=[{}] resource=[{}] servedAnyway=[{}] reason=[{}]",
                     key.user,

@@ -72,7 +72,8 @@ public final class LockOwners implements StateComponent, Interceptor {
     }
 
     /**
-     * Appends the changes. Never fails, because consumers go on while the log refuses records; the next call tries again.
+     * Appends the changes. Never fails, because consumers continue while the log refuses records; the next call tries
+     * again.
      *
      * @return completes once the replicas have the changes, or have failed to confirm them
      */
@@ -85,7 +86,7 @@ public final class LockOwners implements StateComponent, Interceptor {
                 batch.forEach(change -> unlogged.remove(change.getKey()));
             }
         } catch (StoreRefused refused) {
-            // Bounds the backlog: a lock that came and went meanwhile needs no record.
+            // Bounds the backlog: a lock that was acquired and released meanwhile needs no record.
             unlogged.entrySet()
                     .removeIf(change ->
                             lastRecord.isDone() && change.getValue().isEmpty() && !owners.containsKey(change.getKey()));

@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tells a stale request of a push consumer from a deliberate rewind. Both are below the group's offset. A stale request
- * continues from the member's own last position, while another member has moved the group ahead. Without a known
- * position there is no proof, and the request is honored. Thread-safe.
+ * Distinguishes a stale request of a push consumer from a deliberate rewind. Both are below the group's offset. A stale
+ * request continues from the member's own last position, while another member has moved the group ahead. Without a
+ * known position there is no proof, and the request is honored. Thread-safe.
  */
 public final class ReadPositions {
     private final long capacity;

@@ -46,7 +46,7 @@ public final class ClusterClient implements AutoCloseable {
     /**
      * Creates the client.
      *
-     * @param nameServers addresses in the order in which to ask them
+     * @param nameServers addresses in the order in which to query them
      * @param credential that the broker signs its own requests with; null for none
      */
     public ClusterClient(
@@ -62,9 +62,9 @@ public final class ClusterClient implements AutoCloseable {
         this.timer = timer;
     }
 
-    /** Asks the name servers for a route. If none responds, the last known route is used. Empty if there is none. */
+    /** Queries the name servers for a route. If none responds, the last known route is used. Empty if there is none. */
     public CompletableFuture<Optional<TopicRoute>> route(String topic) {
-        return ask(topic, nameServers.get(), 0, false);
+        return queryRoute(topic, nameServers.get(), 0, false);
     }
 
     /** A route that was used lately, which is refreshed in the background; else as {@link #route}. */
@@ -89,7 +89,8 @@ public final class ClusterClient implements AutoCloseable {
         return !nameServers.get().isEmpty();
     }
 
-    private CompletableFuture<Optional<TopicRoute>> ask(String topic, List<String> servers, int next, boolean unknown) {
+    private CompletableFuture<Optional<TopicRoute>> queryRoute(
+            String topic, List<String> servers, int next, boolean unknown) {
         if (next == servers.size()) {
             if (unknown) {
                 routes.invalidate(topic);
@@ -103,7 +104,7 @@ public final class ClusterClient implements AutoCloseable {
                     Command response = received.orElse(null);
                     if (response == null || response.code() != ResponseCode.SUCCESS) {
                         boolean absent = response != null && response.code() == ResponseCode.TOPIC_NOT_EXIST;
-                        return ask(topic, servers, next + 1, unknown || absent);
+                        return queryRoute(topic, servers, next + 1, unknown || absent);
                     }
                     TopicRoute route = RouteCodec.decode(response.body());
                     routes.put(topic, new Known(route, clock.monotonicNanos()));

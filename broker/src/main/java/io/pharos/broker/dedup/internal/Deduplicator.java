@@ -4,7 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.role.internal.MasterService;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.transaction.internal.HalfMessages;
@@ -82,7 +82,7 @@ public final class Deduplicator implements MasterService {
             LongPredicate isOpenTransaction,
             ObjLongConsumer<String> duplicates,
             ObjLongConsumer<String> unverified,
-            LogLimiter noise,
+            LogLimiter logLimiter,
             Clock clock) {}
 
     /** Stores the new messages before it returns, through the state log, and makes the response. */
@@ -190,7 +190,7 @@ public final class Deduplicator implements MasterService {
 
     private void checkServing() {
         store.fenced().ifPresent(refused -> {
-            throw StoreAnswers.of(refused);
+            throw StoreResponses.of(refused);
         });
         if (!isActive) {
             throw unavailable("the group is changing its master; send it again");
@@ -242,7 +242,7 @@ public final class Deduplicator implements MasterService {
                 }
             });
         } catch (StoreRefused refused) {
-            throw StoreAnswers.of(refused);
+            throw StoreResponses.of(refused);
         } catch (UncheckedIOException unreadable) {
             throw unavailable("the first message of its id cannot be read; send it again, or check the broker's disk");
         } finally {
@@ -316,7 +316,7 @@ public final class Deduplicator implements MasterService {
         MessageRecord record = store.recordAt(offset).orElse(null);
         if (record == null && offset < store.logStart()) {
             context.unverified.accept(topic, 1);
-            if (context.noise.allows()) {
+            if (context.logLimiter.allows()) {
                 LOG.warn("possible duplicate accepted, retention has deleted the first message topic=[{}]", topic);
             }
         }

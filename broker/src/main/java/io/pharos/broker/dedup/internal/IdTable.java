@@ -33,7 +33,7 @@ final class IdTable {
     private long expiresMillis;
 
     /**
-     * What never changes in a table.
+     * The immutable fields of a table.
      *
      * @param number names the file
      * @param slots a power of two
@@ -150,7 +150,7 @@ final class IdTable {
         }
     }
 
-    /** Gives the offsets of the records that may have an id. */
+    /** Visits the offsets of the records that may have an id. */
     void find(long hash, LongConsumer candidates) {
         int mask = header.slots - 1;
         for (int slot = (int) hash & mask; ; slot = (slot + 1) & mask) {

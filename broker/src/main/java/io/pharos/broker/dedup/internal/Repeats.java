@@ -11,14 +11,16 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Tells a repeat of a message from another message with the same id. Apache RocketMQ's remoting clients keep the unique key when
- * an application changes a message object or sends a received one again.
+ * Distinguishes a repeat of a message from another message with the same id. Apache RocketMQ's remoting clients keep
+ * the unique key when an application changes a message object or sends a received one again.
  */
 final class Repeats {
     /** Set by Apache RocketMQ's consumers on the messages that they receive. */
     private static final Set<String> RECEIVED = Set.of("MIN_OFFSET", "MAX_OFFSET", "CONSUME_START_TIME");
 
-    /** Set by brokers and proxies, or anew for each attempt. The last ones carry the context of a distributed trace. */
+    /**
+     * Set by brokers and proxies, or again for each attempt. The last ones carry the context of a distributed trace.
+     */
     private static final Set<String> IGNORED = Set.of(
             MessageProperties.WAIT,
             MessageProperties.REGION,

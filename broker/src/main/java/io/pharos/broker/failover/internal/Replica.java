@@ -82,7 +82,7 @@ public final class Replica {
     private boolean stopped;
 
     /**
-     * What a replica is.
+     * The settings of a replica.
      *
      * @param maxLag after which a master drops a slave from the sync state set
      * @param learner whether it never joins the set
@@ -381,7 +381,7 @@ public final class Replica {
         retry = retry.compareTo(MAX_RETRY) < 0 ? retry.plus(FIRST_RETRY) : MAX_RETRY;
     }
 
-    /** The role cannot go on in this epoch. */
+    /** The role cannot continue in this epoch. */
     private void broken(long mine, Exception reason) {
         if (epoch == mine) {
             failed = true;

@@ -57,13 +57,13 @@ public interface Contributions {
     /** Registers metrics, once the port is open. */
     void metrics(Consumer<BrokerMetrics> registration);
 
-    /** Adds entries to the broker's runtime info. Later features are asked first, on a thread that may block. */
+    /** Adds entries to the broker's runtime info. Later features are called first, on a thread that may block. */
     void runtimeInfo(Supplier<Map<String, String>> entries);
 
     /** All entries of {@link #runtimeInfo}. */
     Supplier<Map<String, String>> collectedRuntimeInfo();
 
-    /** Is told of messages that have become readable. */
+    /** Adds a listener for messages that have become readable. */
     void onArrival(ArrivalListener listener);
 
     void onConnectionClosed(Consumer<Connection> listener);

@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * What every feature may use, whatever its subject.
+ * The dependencies that all features share.
  *
  * @param timer for short tasks: deadlines, long polls, probes
  * @param background for periodic work that may write small files
- * @param noise bounds the log lines that clients cause
+ * @param logLimiter limits the log lines that clients cause
  * @param guard checks rights that a request's descriptor cannot name
  */
 public record FeatureContext(
@@ -22,7 +22,7 @@ public record FeatureContext(
         MemoryBudget memory,
         Scheduler timer,
         Scheduler background,
-        LogLimiter noise,
+        LogLimiter logLimiter,
         Clock clock,
         AccessGuard guard) {
     /** Runs tasks on the background thread. */

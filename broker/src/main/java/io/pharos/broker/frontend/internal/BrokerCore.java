@@ -85,12 +85,12 @@ public interface BrokerCore {
     Scheduler timer();
 
     /**
-     * Announces the gRPC port to other brokers.
+     * Advertises the gRPC port to other brokers.
      *
      * @param stop is run when the broker stops, after all long polls have ended
      */
     void serveGrpc(int port, Runnable stop);
 
-    /** Where this broker serves gRPC, as other brokers are told. */
+    /** This broker's gRPC endpoint, as reported to other brokers. */
     GetGrpcEndpoint.Answer grpcEndpoint(String topic);
 }

@@ -217,7 +217,7 @@ final class LiteDelivery {
 
     private void reportDeleted(LiteChange.Key key, long count) {
         context.setup().meters().skipped().accept(key.topic(), count);
-        if (context.setup().noise().allows()) {
+        if (context.setup().logLimiter().allows()) {
             LOG.warn(
                     "messages of a lite topic were deleted before their delivery group=[{}] topic=[{}] name=[{}] count=[{}]",
                     key.group(),

@@ -64,7 +64,7 @@ final class LiteExpiry {
 
     private @Nullable Void failed(Parent parent, Throwable failure) {
         if (!(failure.getCause() instanceof RejectedExecutionException)
-                && context.setup().noise().allows()) {
+                && context.setup().logLimiter().allows()) {
             LOG.warn("expiry of lite topics failed, retrying topic=[{}] reason=[{}]", parent.topic, failure.toString());
         }
         return null;
@@ -106,7 +106,7 @@ final class LiteExpiry {
                 entries = first == index.end() ? List.of() : index.read(first, STEP);
             } catch (LiteIndex.CorruptEntryException corrupt) {
                 context.setup().meters().skipped().accept(parent.topic, 1);
-                if (context.setup().noise().allows()) {
+                if (context.setup().logLimiter().allows()) {
                     LOG.error(
                             "lite topic index entry skipped, its message remains only in the parent reason=[{}]",
                             corrupt.getMessage());
@@ -192,7 +192,7 @@ final class LiteExpiry {
         context.setup().meters().expired().accept(name.topic(), 1);
         if (unconsumed > 0) {
             context.setup().meters().expiredUnconsumed().accept(name.topic(), unconsumed);
-            if (context.setup().noise().allows()) {
+            if (context.setup().logLimiter().allows()) {
                 LOG.warn(
                         "lite topic expired with unconsumed messages topic=[{}] name=[{}] count=[{}]",
                         name.topic(),

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what lite groups have done with a message. Thread-safe; may wait for the disk. */
+/** Reports what lite groups have done with a message. Thread-safe; may wait for the disk. */
 public final class LiteProgress {
     /** The most messages of one name that are searched among those with the same store time. */
     private static final int MAX_SCANNED = 1_024;

@@ -39,7 +39,7 @@ public interface LiteRules {
      * The broker's current settings.
      *
      * @param subscriptions pairs of client and name
-     * @param subscriptionTimeoutMillis after which a silent client loses its subscriptions
+     * @param subscriptionTimeoutMillis after which an unresponsive client loses its subscriptions
      * @param minLifetimeMillis no name expires sooner after its last message, or after the broker has become the master
      */
     record Limits(long subscriptions, long subscriptionTimeoutMillis, long minLifetimeMillis) {}

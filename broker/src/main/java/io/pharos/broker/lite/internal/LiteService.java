@@ -7,7 +7,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.queue.internal.LongPollQuota;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.role.internal.MasterService;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.broker.AckMessage;
@@ -76,7 +76,7 @@ public final class LiteService implements MasterService {
             Executor disk,
             MemoryBudget memory,
             Meters meters,
-            LogLimiter noise,
+            LogLimiter logLimiter,
             Consumer<StateComponent> touch) {}
 
     /**
@@ -302,7 +302,7 @@ public final class LiteService implements MasterService {
         return context.writer()
                 .applied()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        failure instanceof StoreRefused refused ? StoreAnswers.of(refused) : failure));
+                        failure instanceof StoreRefused refused ? StoreResponses.of(refused) : failure));
     }
 
     /** Starts an operator's request on the loop. A master first waits until its state has all acknowledged sends. */

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Changes subscriptions on a master, and removes those of silent clients. Runs on the loop. */
+/** Changes subscriptions on a master, and removes those of unresponsive clients. Runs on the loop. */
 final class LiteSubscriptions {
     private static final int NAMES_PER_CHANGE = 200;
 
@@ -97,12 +97,12 @@ final class LiteSubscriptions {
     }
 
     /**
-     * Decides on the names of a client's periodic renewal that another client holds exclusively. Unless this broker has evicted the
-     * client, it has missed a subscription that may be the newer one. The client then keeps the name, and gets it here when the holder
-     * learns of its eviction from another broker, or stays silent.
+     * Decides on the names of a client's periodic renewal that another client holds exclusively. Unless this broker has
+     * evicted the client, it has missed a subscription that may be the newer one. The client then keeps the name, and
+     * gets it here when the holder learns of its eviction from another broker, or stays unresponsive.
      *
      * @param lost receives the names that the client must give up
-     * @return the names whose holders are silent
+     * @return the names whose holders are unresponsive
      */
     private List<String> arbitrate(
             LiteChange.Client client, List<String> held, Subscribers subscribers, List<String> lost) {
@@ -236,7 +236,7 @@ final class LiteSubscriptions {
         return CompletableFuture.allOf(results).whenComplete((done, failure) -> unconfirmed.addAndGet(-added));
     }
 
-    /** Removes the subscriptions of clients that have been silent for too long. */
+    /** Removes the subscriptions of clients that have been unresponsive for too long. */
     void expire() {
         long now = context.clock().monotonicNanos();
         long timeout = TimeUnit.MILLISECONDS.toNanos(context.rules().limits().subscriptionTimeoutMillis());
@@ -265,7 +265,7 @@ final class LiteSubscriptions {
         }
     }
 
-    /** Milliseconds since a client was heard; -1 if that is not known. */
+    /** Milliseconds since a client's last request; -1 if that is not known. */
     long silentMillis(LiteChange.Client client) {
         Long heard = heardNanos.get(client);
         return heard == null

@@ -41,7 +41,7 @@ final class NameTable {
     /**
      * Adds a name that the table does not have, and returns its id.
      *
-     * @param generation tells it from an expired lite topic of the same name
+     * @param generation distinguishes it from an expired lite topic of the same name
      */
     int add(byte[] name, int generation) {
         if (size >= slots.length / 4 * 3) {

@@ -41,7 +41,7 @@ public final class MemoryAccount {
         return units.getAsLong() * bytesPerUnit;
     }
 
-    /** To be asked before a request makes the table grow, and never for a record that is applied. */
+    /** Must be called before a request makes the table grow, and never for a record that is applied. */
     public boolean hasRoomFor(long more) {
         return more <= 0 || budget.hasRoomFor(this, more * bytesPerUnit);
     }

@@ -29,7 +29,9 @@ public interface ReplicatedOffsets {
     /** The offset above which a consumer may have read messages that this master's log lacks. May open the queue's files. */
     long intactTo(String topic, int queueId);
 
-    /** Says whether the next master's log has every message that consumers may have read. By default, that is unknown. */
+    /**
+     * Sets whether the next master's log has every message that consumers may have read. By default, that is unknown.
+     */
     void setLogComplete(boolean isComplete);
 
     /** Appends the commits so far, and completes once they are confirmed. Fails if the log refuses them. May block. */

@@ -31,7 +31,7 @@ final class PopOffsets {
     private final PopRules rules;
     private final int maxQueues;
     private final MemoryAccount memory;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
     /** For each queue, the number of clients' commits that its pop state has not followed yet. Guarded by this. */
     private final Map<GroupQueue, Integer> pendingCommits = new HashMap<>();
@@ -44,7 +44,7 @@ final class PopOffsets {
             PopRules rules,
             int maxQueues,
             MemoryAccount memory,
-            LogLimiter noise) {
+            LogLimiter logLimiter) {
         this.memory = memory;
         this.state = state;
         this.log = log;
@@ -52,7 +52,7 @@ final class PopOffsets {
         this.store = store;
         this.rules = rules;
         this.maxQueues = maxQueues;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     /**
@@ -166,7 +166,7 @@ final class PopOffsets {
             try {
                 publish(queue);
             } catch (RequestFailed | UncheckedIOException failure) {
-                if (noise.allows()) {
+                if (logLimiter.allows()) {
                     LOG.warn("consumer offset not updated queue=[{}] reason=[{}]", queue, failure.getMessage());
                 }
             }

@@ -228,7 +228,7 @@ final class PopPlan {
                                 .commit(new PopChange.Extend(key, lease.offset(), ownPopTime, nowMillis, true))
                                 .thenRun(wakeUp);
                     }
-                    if (context.setup().noise().allows()) {
+                    if (context.setup().logLimiter().allows()) {
                         LOG.warn(
                                 "dead letter not stored, will retry queue=[{}] offset=[{}] reason=[{}]",
                                 key,

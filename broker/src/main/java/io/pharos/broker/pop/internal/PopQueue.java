@@ -52,7 +52,7 @@ final class PopQueue {
     record Offer(List<Lease> due, boolean repeated, long next, int generation) {}
 
     /**
-     * How far the group is.
+     * The group's progress in the queue.
      *
      * @param consumed all messages before this offset are acknowledged
      */
@@ -163,8 +163,9 @@ final class PopQueue {
     }
 
     /**
-     * Queues a change for each lease after the first whose last delivery counts toward its retry limit. Such a change repeats the
-     * lease's expiry time, so it would undo a consumer's extension that is ahead of it in the log. The lock keeps new ones behind it.
+     * Queues a change for each lease after the first whose last delivery counts toward its retry limit. Such a change
+     * repeats the lease's expiry time, so it would undo a consumer's extension that is ahead of it in the log. The lock
+     * keeps new ones after it.
      *
      * @return false, without any change, while an extension is pending
      */

@@ -19,7 +19,7 @@ public interface PopRules {
         return null;
     }
 
-    /** Whether a new group that asks for the end starts at offset 0 of a queue that is still all in memory. */
+    /** Whether a new group that requests the end starts at offset 0 of a queue that is still all in memory. */
     default boolean readsYoungQueuesWhole() {
         return true;
     }

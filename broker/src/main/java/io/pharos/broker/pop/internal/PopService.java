@@ -87,7 +87,7 @@ public final class PopService implements MasterService {
             Executor disk,
             SqlFilters filters,
             Limits limits,
-            LogLimiter noise) {}
+            LogLimiter logLimiter) {}
 
     public PopService(
             MessageStore store, LongPolls polls, StateWriter writer, Offsets offsets, PopRules rules, Setup setup) {
@@ -99,7 +99,7 @@ public final class PopService implements MasterService {
         MemoryAccount leases = memory.open("pop_leases", MemoryBudget.Kind.STORED, RETAINED_PER_LEASE)
                 .countBy(state::leaseCount);
         PopOffsets popOffsets =
-                new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, queues, setup.noise);
+                new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, queues, setup.logLimiter);
         context = new PopContext(state, log, popOffsets, polls, rules, setup, leases);
         quota = polls.newQuota("waiting_pops", setup.limits.polls, RETAINED_PER_POLL);
     }
@@ -416,7 +416,7 @@ public final class PopService implements MasterService {
         if (queue == null) {
             return null;
         }
-        // The cursor first, so that a delivery in between is not taken for an acknowledgement.
+        // The cursor first, so that a delivery in between is not mistaken for an acknowledgement.
         boolean wasPassed = offset < queue.position().cursor();
         Lease lease = queue.lease(offset);
         return lease == null

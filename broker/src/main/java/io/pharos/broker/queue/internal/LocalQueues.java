@@ -57,7 +57,7 @@ public record LocalQueues(MessageStore store) implements QueueSource {
         try {
             return store.tagsCode(topic, queueId, offset);
         } catch (IOException unreadable) {
-            // The read that follows fails too, and tells the client.
+            // The read that follows fails too, and reports the error to the client.
             return OptionalLong.empty();
         }
     }

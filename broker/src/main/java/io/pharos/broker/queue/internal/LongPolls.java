@@ -122,7 +122,7 @@ public final class LongPolls implements ArrivalListener {
         }
     }
 
-    /** Returns the polls that meet a condition, and removes them. Shared ones are removed only if that is asked for. */
+    /** Returns the polls that meet a condition, and removes them. Shared ones are removed only on request. */
     private List<LongPoll> select(QueueName queue, Predicate<LongPoll> condition, boolean removeShared) {
         List<LongPoll> selected = new ArrayList<>(2);
         queues.computeIfPresent(queue, (same, waiting) -> {

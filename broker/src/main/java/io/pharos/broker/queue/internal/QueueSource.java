@@ -14,8 +14,8 @@ public interface QueueSource {
     ReadResult readNow(QueueRead read) throws IOException;
 
     /**
-     * Reads from wherever the messages are. Fails with an {@link IOException} if they cannot be read: pop takes an empty
-     * result for a message that is gone, and acknowledges it.
+     * Reads from wherever the messages are. Fails with an {@link IOException} if they cannot be read: pop treats an
+     * empty result as a message that is gone, and acknowledges it.
      *
      * @param blocking runs what waits for a disk or evaluates the filter; may be the calling thread
      */

@@ -24,15 +24,15 @@ public final class ThrottleStats {
     private static final long LOG_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Map<Key, Counts> series = new ConcurrentHashMap<>();
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Clock clock;
 
     private record Key(QuotaSubject.Kind kind, String name, Limit limit) {}
 
     private record Counts(LongAdder delayed, LongAdder delayNanos, LongAdder rejected, AtomicLong nextLogNanos) {}
 
-    public ThrottleStats(LogLimiter noise, Clock clock) {
-        this.noise = noise;
+    public ThrottleStats(LogLimiter logLimiter, Clock clock) {
+        this.logLimiter = logLimiter;
         this.clock = clock;
     }
 
@@ -56,7 +56,7 @@ public final class ThrottleStats {
                     unused -> new Counts(new LongAdder(), new LongAdder(), new LongAdder(), new AtomicLong(now)));
         }
         long next = counts.nextLogNanos.get();
-        if (now - next >= 0 && counts.nextLogNanos.compareAndSet(next, now + LOG_PERIOD_NANOS) && noise.allows()) {
+        if (now - next >= 0 && counts.nextLogNanos.compareAndSet(next, now + LOG_PERIOD_NANOS) && logLimiter.allows()) {
             LOG.warn(
                     "quota exceeded kind=[{}] name=[{}] limit=[{}] value=[{}]",
                     usage.kind().key(),

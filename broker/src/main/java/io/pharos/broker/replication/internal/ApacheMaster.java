@@ -63,7 +63,7 @@ public final class ApacheMaster {
         copies = new ApacheTables(tables.topics, tables.groups);
     }
 
-    /** Whether a master is Apache RocketMQ's. One that does not say is taken for a Pharos master. */
+    /** Whether a master is Apache RocketMQ's. One that does not report its kind is assumed to be a Pharos master. */
     boolean isApache() throws IOException {
         try {
             return runtimeInfo().keySet().stream().noneMatch(key -> key.startsWith("pharos"));

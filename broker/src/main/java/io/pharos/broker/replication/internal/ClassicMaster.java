@@ -29,7 +29,7 @@ public final class ClassicMaster {
     private final LogSender sender;
     private final SlaveAdmission admission;
     private final GroupDirectory directory;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
     /** Negative, unlike those of remoting connections. */
     private final AtomicLong connectionIds = new AtomicLong();
@@ -46,7 +46,7 @@ public final class ClassicMaster {
         this.sender = sender;
         this.admission = admission;
         this.directory = directory;
-        noise = new LogLimiter(clock, "HA connections that ended", Duration.ofSeconds(10), 10);
+        logLimiter = new LogLimiter(clock, "HA connections that ended", Duration.ofSeconds(10), 10);
     }
 
     /** Serves a connection until it ends. */
@@ -141,7 +141,7 @@ public final class ClassicMaster {
     private void ended(HaSocket socket, Exception failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn("HA connection closed peer=[{}] reason=[{}]", socket.peer(), cause.getMessage());
         }
     }

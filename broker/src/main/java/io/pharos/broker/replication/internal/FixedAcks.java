@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the log of a master with a fixed role what its sends wait for. Runs on the replication loop. */
+/** Sets the acknowledgement policy of a master with a fixed role. Runs on the replication loop. */
 public final class FixedAcks {
     private final ReplicaLog log;
     private final LogSender sender;

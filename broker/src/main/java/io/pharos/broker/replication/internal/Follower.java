@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
-    /** Fetches in flight. Each one both acknowledges and asks for more. */
+    /** Fetches in flight. Each one both acknowledges and requests more. */
     private static final int WINDOW = 4;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -93,7 +93,7 @@ public final class Follower {
         return verified && !stopped;
     }
 
-    /** The master's log end as last heard; negative if unknown. */
+    /** The master's log end as last received; negative if unknown. */
     public long masterEnd() {
         return masterEnd;
     }
@@ -136,7 +136,7 @@ public final class Follower {
         var unused = response.whenComplete((done, failure) -> context.execute(() -> receive(from)));
     }
 
-    /** Takes the responses in the order of their requests. */
+    /** Processes the responses in the order of their requests. */
     private void receive(LogReceiver into) {
         try {
             while (!stopped && !fetches.isEmpty() && fetches.element().isDone()) {

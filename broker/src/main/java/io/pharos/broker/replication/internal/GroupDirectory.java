@@ -31,7 +31,7 @@ public final class GroupDirectory {
     private final Supplier<BrokerConfig> config;
     private final Clock clock;
     private Map<Long, String> members = Map.of();
-    private @Nullable Long askedNanos;
+    private @Nullable Long queriedNanos;
     private int preferred;
 
     public GroupDirectory(Peers peers, Supplier<BrokerConfig> config, Clock clock) {
@@ -52,9 +52,9 @@ public final class GroupDirectory {
                 .toList();
     }
 
-    /** The last known members stay while no name server responds. Successive lookups ask different name servers. */
+    /** The last known members stay while no name server responds. Successive lookups query different name servers. */
     private synchronized Map<Long, String> members() {
-        if (askedNanos != null && clock.monotonicNanos() - askedNanos < FRESH_NANOS) {
+        if (queriedNanos != null && clock.monotonicNanos() - queriedNanos < FRESH_NANOS) {
             return members;
         }
         BrokerConfig current = config.get();
@@ -62,17 +62,17 @@ public final class GroupDirectory {
         for (int tried = 0; tried < nameServers.size(); tried++) {
             preferred = (preferred + 1) % nameServers.size();
             try {
-                members = ask(nameServers.get(preferred), current.identity());
+                members = query(nameServers.get(preferred), current.identity());
                 break;
             } catch (IOException | RequestFailed failure) {
                 LOG.debug("group members not looked up nameServer=[{}]", nameServers.get(preferred), failure);
             }
         }
-        askedNanos = clock.monotonicNanos();
+        queriedNanos = clock.monotonicNanos();
         return members;
     }
 
-    private Map<Long, String> ask(String nameServer, BrokerIdentity self) throws IOException {
+    private Map<Long, String> query(String nameServer, BrokerIdentity self) throws IOException {
         try {
             Command response = peers.get(nameServer, new GetBrokerMemberGroup(self.cluster(), self.name()), TIMEOUT);
             return BrokerMemberGroup.decode(response.body()).addresses();

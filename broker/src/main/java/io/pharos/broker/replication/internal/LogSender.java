@@ -34,7 +34,7 @@ public final class LogSender {
     private static final long HEARTBEAT_NANOS = Duration.ofMillis(250).toNanos();
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** A slave that was heard within this time keeps its id against another address. */
+    /** A slave that has sent a request within this time keeps its id against another address. */
     private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final ReplicaContext context;
@@ -152,7 +152,7 @@ public final class LogSender {
         return session;
     }
 
-    /** Takes a slave's report, and completes with its next batch. */
+    /** Receives a slave's report, and completes with its next batch. */
     public CompletableFuture<FetchLog.Batch> fetch(FetchLog request, long connectionId) {
         SlaveSession session = require(request.session(), connectionId);
         if (session.cursor < 0) {

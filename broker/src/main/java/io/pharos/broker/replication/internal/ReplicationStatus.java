@@ -8,12 +8,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's role and how its replication fares. Immutable.
+ * A broker's role and the state of its replication. Immutable.
  *
  * @param id its configured id, or the one that the controller gave it; 0 for a master with a fixed role
  * @param epoch 0 with fixed roles
  * @param masterAddress that a slave follows; null if unknown
- * @param masterEnd the master's log end as a slave last heard it; negative if unknown
+ * @param masterEnd the master's log end as a slave last received it; negative if unknown
  * @param problem why the broker does not do its job in the group; null if it does
  */
 public record ReplicationStatus(

@@ -25,7 +25,7 @@ public final class SlaveSession {
     long sentNanos;
 
     /**
-     * Who is connected.
+     * A connected slave.
      *
      * @param id {@link #CLASSIC} for a slave on the classic HA port, which does not identify itself
      * @param host the address that the connection comes from

@@ -48,7 +48,7 @@ public final class Expirer implements MasterService {
     private final Leases leases;
     private final BooleanSupplier isClockConfirmed;
 
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Map<String, Check> checks = new HashMap<>();
     private final List<RetentionTable.Expiry> pending = new ArrayList<>();
     private int pendingBytes;
@@ -80,7 +80,7 @@ public final class Expirer implements MasterService {
         this.leases = leases;
         this.isClockConfirmed = isClockConfirmed;
 
-        noise = new LogLimiter(clock, "retention", Duration.ofMinutes(1), 5);
+        logLimiter = new LogLimiter(clock, "retention", Duration.ofMinutes(1), 5);
     }
 
     @Override
@@ -215,7 +215,7 @@ public final class Expirer implements MasterService {
     }
 
     private void warn(String topic, String reason) {
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn("expired messages stay readable until the next check topic=[{}] reason=[{}]", topic, reason);
         }
     }

@@ -34,7 +34,7 @@ public final class WorkLoop implements MasterService {
     private final Scheduler thread;
     private final Clock clock;
     private final Supplier<CompletableFuture<Void>> applied;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final List<Handle> handles = new CopyOnWriteArrayList<>();
     private final Object stepping = new Object();
     private volatile boolean running;
@@ -48,7 +48,7 @@ public final class WorkLoop implements MasterService {
         this.thread = thread;
         this.clock = clock;
         this.applied = applied;
-        noise = new LogLimiter(clock, "scheduled work that failed", Duration.ofSeconds(10), 20);
+        logLimiter = new LogLimiter(clock, "scheduled work that failed", Duration.ofSeconds(10), 20);
     }
 
     /** Adds work. Its first step runs when the loop starts. */
@@ -131,7 +131,7 @@ public final class WorkLoop implements MasterService {
                 try {
                     return running ? work.step(now) : ScheduledWork.IDLE;
                 } catch (IOException | RuntimeException | Error failure) {
-                    if (!RemoteWaits.isPending(failure) && noise.allows()) {
+                    if (!RemoteWaits.isPending(failure) && logLimiter.allows()) {
                         LOG.warn("scheduled work is delayed work=[{}] reason=[{}]", name, failure.toString());
                     }
                     return now + RETRY_MILLIS;

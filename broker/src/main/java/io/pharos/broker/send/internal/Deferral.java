@@ -11,7 +11,7 @@ public interface Deferral {
     /** Stores a half message. The group is used if the message names none. */
     CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait);
 
-    /** The time that a message asks to be delivered at; 0 if that is now. */
+    /** The delivery time that a message requests; 0 if that is now. */
     long dueMillis(Message message);
 
     /** Stores a timed message. */

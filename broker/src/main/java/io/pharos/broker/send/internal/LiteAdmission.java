@@ -6,7 +6,10 @@ import io.pharos.store.Appended;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Accepts the messages that name a lite topic. Its methods throw {@link RequestFailed} or {@link StoreRefused}. */
+/**
+ * Accepts the messages that name a lite topic. Its methods throw {@link io.pharos.protocol.frame.RequestFailed} or
+ * {@link io.pharos.store.StoreRefused}.
+ */
 public interface LiteAdmission {
     /** Checks a message, and marks it so that every replica adds it to its lite topic. */
     Message admit(Message message, String name, TopicConfig topic);

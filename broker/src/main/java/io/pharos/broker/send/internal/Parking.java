@@ -47,7 +47,7 @@ public record Parking(MessageStore store, Topics topics) {
         if (topic == null || queueId < 0 || isDeleted(topic, parked)) {
             return null;
         }
-        // The topic may have fewer queues now, and nobody reads the others.
+        // The topic may have fewer queues now, and removed queues are not consumed.
         TopicConfig config = destination(topic);
         int queues = config == null ? 1 : Math.max(1, Math.max(config.readQueues(), config.writeQueues()));
         int sysFlag = (parked.sysFlag() & ~SysFlag.TRANSACTION) | transactionType;

@@ -5,8 +5,9 @@ import io.pharos.protocol.route.Permission;
 import java.time.Duration;
 
 /**
- * What the whole broker may be used for. A change is announced at once and enforced once producers have had time to hear of
- * it, so that a broker that is taken out of service refuses nobody who could not know. Thread-safe.
+ * The permission of the whole broker. A change is registered at once, and enforced after producers have had time to
+ * refresh their routes. A broker that is taken out of service therefore rejects no producer that could not have known.
+ * Thread-safe.
  */
 public final class ServicePermission {
     private final Clock clock;
@@ -19,19 +20,19 @@ public final class ServicePermission {
 
     private record State(int now, int before, long enforcedFromNanos) {}
 
-    /** What is announced: {@link Permission} bits. */
+    /** The {@link Permission} bits that are registered with the name servers. */
     public int announced() {
         return state.now;
     }
 
-    /** What holds for requests. */
+    /** The permission that is enforced for requests. */
     public int enforced() {
         State current = state;
-        // What is granted holds at once.
+        // Added permissions take effect at once.
         return clock.monotonicNanos() - current.enforcedFromNanos >= 0 ? current.now : current.now | current.before;
     }
 
-    /** The time until the announced permission is enforced. */
+    /** The time until the registered permission is enforced. */
     public Duration graceLeft() {
         return Duration.ofNanos(Math.max(0, state.enforcedFromNanos - clock.monotonicNanos()));
     }
@@ -41,9 +42,9 @@ public final class ServicePermission {
     }
 
     /**
-     * Changes it.
+     * Changes the permission.
      *
-     * @param grace for which what is taken away is still allowed
+     * @param grace how long removed permissions remain in effect
      */
     public synchronized void change(int permission, Duration grace) {
         if (permission != state.now) {

@@ -28,7 +28,7 @@ final class Components {
         }
     }
 
-    /** Is told when the state may differ from that of the other replicas. */
+    /** Called when the state may differ from that of the other replicas. */
     volatile Runnable onStale = () -> {};
 
     volatile Runnable onLevelChanged = () -> {};

@@ -140,7 +140,7 @@ public final class Snapshots {
                 .forEach(slot -> slot.dirty = true);
     }
 
-    /** Asks for snapshots before the period ends. */
+    /** Requests snapshots before the period ends. */
     void writeSoon() {
         urgent = true;
     }

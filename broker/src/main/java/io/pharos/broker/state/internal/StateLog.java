@@ -158,7 +158,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
         return snapshots;
     }
 
-    /** Tells all components that a topic was deleted. Only for use inside {@link StateComponent#apply}. */
+    /** Notifies all components that a topic was deleted. Only for use inside {@link StateComponent#apply}. */
     public void topicDeleted(String topic, long offset) {
         components.topicDeleted(topic, offset);
     }

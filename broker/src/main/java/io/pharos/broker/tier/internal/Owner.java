@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object that says which store may write under a prefix.
+ * The object that records which store may write under a prefix.
  *
  * @param broker the cluster and the broker name, which tell copies of one data directory apart. Empty after a restore
  */

@@ -87,7 +87,7 @@ public final class PendingRestore {
         }
     }
 
-    /** A group takes a replica without records for a new one, which copies its state from another. */
+    /** A group treats a replica without records as a new one, which copies its state from another. */
     private static void appendMarker(MessageStore store, StateLog state) throws IOException {
         String fenced = store.fenced().map(StoreRefused::getMessage).orElse(null);
         store.log().fence(null);

@@ -93,7 +93,7 @@ public final class Restore {
         Path archive = staged.resolve("..zip");
         for (int i = backups.size() - 1; i >= 0; i--) {
             ObjectInfo backup = backups.get(i);
-            // A second download tells a corrupt object from a corrupt response.
+            // A second download distinguishes a corrupt object from a corrupt response.
             for (int attempt = 0; attempt < 2; attempt++) {
                 if (download(objects, backup, archive)) {
                     BackupArchive.extract(archive, staged);

@@ -41,7 +41,7 @@ public final class TimedMessages {
     private TimedMessages() {}
 
     /**
-     * The time that properties ask for; 0 if they ask for none.
+     * The time that properties request; 0 if they request none.
      *
      * @throws RequestFailed if a property is not a number
      */

@@ -44,7 +44,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
     private final StateWriter state;
     private final Supplier<TimerSettings> settings;
     private final ObjLongConsumer<String> delivered;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
     /**
      * Creates the work.
@@ -57,13 +57,13 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
             StateWriter state,
             Supplier<TimerSettings> settings,
             ObjLongConsumer<String> delivered,
-            LogLimiter noise) {
+            LogLimiter logLimiter) {
         this.table = table;
         this.parking = parking;
         this.state = state;
         this.settings = settings;
         this.delivered = delivered;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     /** Drops the claims of an earlier mastership. Their records are applied or truncated by now. */
@@ -143,7 +143,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
 
     private void drop(TimerKey key, String countedTopic, String reason) {
         CompletableFuture<Appended> unused = state.commit(table, TimerTable.removal(Map.of(key, countedTopic)));
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn("timed message dropped due=[{}] id=[{}] reason=[{}]", key.dueMillis(), key.id(), reason);
         }
     }

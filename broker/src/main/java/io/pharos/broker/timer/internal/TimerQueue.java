@@ -57,7 +57,7 @@ final class TimerQueue implements Closeable {
     private final Path directory;
     private final long bufferBytes;
     private final Executor background;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final TimerBuffer buffer = new TimerBuffer();
 
     /** The first unconsumed entry of each run. */
@@ -80,11 +80,11 @@ final class TimerQueue implements Closeable {
      *
      * @param background merges runs
      */
-    TimerQueue(Path directory, long bufferBytes, Executor background, LogLimiter noise) {
+    TimerQueue(Path directory, long bufferBytes, Executor background, LogLimiter logLimiter) {
         this.directory = directory;
         this.bufferBytes = bufferBytes;
         this.background = background;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     /** Adds a timer whose key has no entry. */
@@ -118,7 +118,7 @@ final class TimerQueue implements Closeable {
                 spill();
             }
         } catch (IOException failure) {
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.error(
                         "timer files cannot be used; check the disk directory=[{}] reason=[{}]",
                         directory,

@@ -77,8 +77,8 @@ public final class TimerTable implements StateComponent, Closeable {
      *
      * @param background merges the files in the directory
      */
-    public TimerTable(Path directory, Executor background, History history, LogLimiter noise) {
-        this.queue = new TimerQueue(directory, BUFFER_BYTES, background, noise);
+    public TimerTable(Path directory, Executor background, History history, LogLimiter logLimiter) {
+        this.queue = new TimerQueue(directory, BUFFER_BYTES, background, logLimiter);
         this.history = history;
     }
 

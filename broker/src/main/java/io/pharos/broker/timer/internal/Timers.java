@@ -2,7 +2,7 @@ package io.pharos.broker.timer.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.send.internal.Parking;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.TimerKey;
@@ -58,7 +58,10 @@ public final class Timers {
     private final Executor lookups;
     private final Clock clock;
 
-    /** Answers a recall that a client repeats. Holds digests, because a unique key can be long. Guarded by itself. */
+    /**
+     * Used to respond to a recall that a client repeats. Holds digests, because a unique key can be long. Guarded by
+     * itself.
+     */
     private final Set<UUID> recalled = new LinkedHashSet<>();
 
     /** Until this time, a pending timer may have a copy on another broker. */
@@ -125,7 +128,7 @@ public final class Timers {
      * The message itself is never delivered. Source: Apache RocketMQ's {@code TimerMessageStore}.
      */
     public CompletableFuture<Appended> cancel(Message message, long dueMillis) {
-        StoreAnswers.checkTaking(parking.store());
+        StoreResponses.checkWritable(parking.store());
         String topic = message.topic();
         String name = String.valueOf(MessageProperties.get(message.properties(), TimedMessages.APACHE_RECALL));
         Predicate<@Nullable MessageRecord> isNamed = record -> {
@@ -199,7 +202,7 @@ public final class Timers {
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION, "recall failed: the broker has recallMessageEnable=false");
         }
-        StoreAnswers.checkMaster(parking.store());
+        StoreResponses.checkMaster(parking.store());
         if (parking.topics().find(topic) == null) {
             throw new RequestFailed(
                     ResponseCode.TOPIC_NOT_EXIST, "recall failed: topic " + Quoted.bounded(topic) + " does not exist");
@@ -317,7 +320,7 @@ public final class Timers {
      * because a drain calls this before it copies each page.
      */
     CompletionStage<Integer> remove(List<TimerKey> keys) {
-        StoreAnswers.checkMaster(parking.store());
+        StoreResponses.checkMaster(parking.store());
         handoverEndMillis = clock.wallMillis() + HANDOVER_MILLIS;
         Map<TimerKey, String> topics = new LinkedHashMap<>();
         try {
@@ -346,10 +349,10 @@ public final class Timers {
 
     private CompletionStage<Appended> removeClaimed(Map<TimerKey, String> topics) {
         try {
-            return state.commit(table, TimerTable.removal(topics)).handle(StoreAnswers::outcome);
+            return state.commit(table, TimerTable.removal(topics)).handle(StoreResponses::outcome);
         } catch (StoreRefused refused) {
             table.release(topics.keySet());
-            throw StoreAnswers.of(refused);
+            throw StoreResponses.of(refused);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /** The attributes that a topic may have. */
 public final class TopicAttributes {
-    /** Attributes and their values of which this broker does what they say. Source: the original's {@code TopicAttributes}. */
+    /** The attributes and values that this broker implements. Source: Apache RocketMQ's {@code TopicAttributes}. */
     private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
             "message.type",
                     Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED"),

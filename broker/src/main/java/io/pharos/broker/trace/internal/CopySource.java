@@ -55,7 +55,10 @@ record CopySource(List<MessageRecord> candidates, boolean isCertain) {
         return group.regionMatches(0, topic, 0, length) ? topic.substring(length) : topic;
     }
 
-    /** The log offset that a broker has noted in a copy; -1 if there is none. A consumer notes the unique key instead. */
+    /**
+     * The log offset that a broker has recorded in a copy; -1 if there is none. A consumer records the unique key
+     * instead.
+     */
     private static long originOffset(MessageRecord copy) {
         String origin = property(copy, MessageProperties.ORIGIN_ID);
         try {

@@ -48,7 +48,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     private final StateWriter state;
     private final Topics topics;
     private final ObjLongConsumer<String> progress;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Deque<OpenTransaction> due = new ArrayDeque<>();
 
     /** Delivered checks that the log does not count yet. */
@@ -73,14 +73,14 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
             StateWriter state,
             Topics topics,
             ObjLongConsumer<String> progress,
-            LogLimiter noise) {
+            LogLimiter logLimiter) {
         this.table = table;
         this.transactions = transactions;
         this.checker = checker;
         this.state = state;
         this.topics = topics;
         this.progress = progress;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     @Override
@@ -151,7 +151,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
                 bytes += size;
             } catch (RuntimeException failure) {
                 handled++;
-                if (!RemoteWaits.isPending(failure) && noise.allows()) {
+                if (!RemoteWaits.isPending(failure) && logLimiter.allows()) {
                     LOG.warn(
                             "transaction check failed and will be repeated id=[{}] reason=[{}]",
                             Quoted.bounded(open.half.id()),
@@ -222,7 +222,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     private void discard(OpenTransaction open) {
         TopicConfig unusedTopic = topics.createForRetry(HalfMessages.DISCARD_TOPIC, 1);
         CompletionStage<?> unused = transactions.decide(open, Decision.DISCARD).thenRun(() -> {
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.warn(
                         "undecided transaction moved to {} id=[{}] topic=[{}] group=[{}] checks=[{}]",
                         HalfMessages.DISCARD_TOPIC,

@@ -34,12 +34,12 @@ public final class TransactionHandlers {
 
     private final Transactions transactions;
     private final AccessGuard guard;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
-    public TransactionHandlers(Transactions transactions, AccessGuard guard, LogLimiter noise) {
+    public TransactionHandlers(Transactions transactions, AccessGuard guard, LogLimiter logLimiter) {
         this.guard = guard;
         this.transactions = transactions;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     /** Registers the handlers. */
@@ -86,7 +86,7 @@ public final class TransactionHandlers {
         }
         // The request is usually one-way, so only the log shows a refusal.
         return ended.whenComplete((done, failure) -> {
-                    if (failure != null && noise.allows()) {
+                    if (failure != null && logLimiter.allows()) {
                         LOG.warn(
                                 "transaction decision refused id=[{}] peer=[{}] reason=[{}]",
                                 Quoted.bounded(request.messageId()),

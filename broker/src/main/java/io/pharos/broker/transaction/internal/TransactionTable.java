@@ -63,7 +63,7 @@ public final class TransactionTable implements StateComponent {
     /** By physical offset, the half messages that this master has stored and not applied yet. Not stored. */
     private final Map<Long, OpenTransaction> announced = new HashMap<>();
 
-    /** Answers repeated requests. Not stored. */
+    /** Used to respond to repeated requests. Not stored. */
     private final Map<String, Ended> recent = new LinkedHashMap<>();
 
     private boolean isMaster;

@@ -2,7 +2,7 @@ package io.pharos.broker.transaction.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.send.internal.Parking;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.extension.ListTransactions;
@@ -70,7 +70,7 @@ public final class Transactions {
     /**
      * What else transactions depend on.
      *
-     * @param delays turns a committed message into a delayed or timed one, if it asks for that
+     * @param delays turns a committed message into a delayed or timed one, if it requests that
      * @param lookups reads half messages that are not in the page cache
      */
     public record Context(
@@ -165,7 +165,7 @@ public final class Transactions {
 
     /** Ends the transaction that a producer names by its offsets. {@code checkTopic} throws unless the producer may send to it. */
     public CompletionStage<@Nullable Void> end(EndTransaction request, Consumer<String> checkTopic) {
-        StoreAnswers.checkMaster(store);
+        StoreResponses.checkMaster(store);
         if (request.decision() == 0) {
             return CompletableFuture.completedFuture(null);
         }
@@ -188,7 +188,7 @@ public final class Transactions {
 
     /** Ends a transaction for an operator. Code 22 means that it is not open. */
     public CompletionStage<@Nullable Void> resolve(String id, Decision decision) {
-        StoreAnswers.checkMaster(store);
+        StoreResponses.checkMaster(store);
         OpenTransaction open = table.find(id);
         if (open != null) {
             return decide(open, decision);
@@ -368,7 +368,7 @@ public final class Transactions {
                     stored.whenComplete((appended, failure) -> finish(open.half, claim, record == null, appended));
         } catch (StoreRefused refused) {
             if (refused.reason() == StoreRefused.Reason.ILLEGAL) {
-                release(open, claim, StoreAnswers.of(refused));
+                release(open, claim, StoreResponses.of(refused));
             } else {
                 postpone(open, claim, String.valueOf(refused.getMessage()));
             }
@@ -440,7 +440,7 @@ public final class Transactions {
         if (appended != null) {
             context.listener.ended(half.topic(), claim.decision(), context.clock.wallMillis() - half.storeMillis());
         }
-        int code = appended == null ? ResponseCode.SERVICE_NOT_AVAILABLE : StoreAnswers.codeOf(appended);
+        int code = appended == null ? ResponseCode.SERVICE_NOT_AVAILABLE : StoreResponses.codeOf(appended);
         if (code == ResponseCode.SUCCESS) {
             claim.stored().complete(null);
         } else {
@@ -482,7 +482,7 @@ public final class Transactions {
 
     /** Reopens a discarded transaction. Reads from the disk. */
     public CompletionStage<Appended> resume(long physicalOffset) {
-        StoreAnswers.checkMaster(store);
+        StoreResponses.checkMaster(store);
         MessageRecord record = store.recordAt(physicalOffset)
                 .filter(found -> found.topic().equals(HalfMessages.DISCARD_TOPIC))
                 .orElseThrow(() -> new RequestFailed(
@@ -501,9 +501,9 @@ public final class Transactions {
         Message half = HalfMessages.half(message, "");
         try {
             return open(original < 0 ? half : HalfMessages.reopened(half, original), true)
-                    .handle(StoreAnswers::outcome);
+                    .handle(StoreResponses::outcome);
         } catch (StoreRefused refused) {
-            throw StoreAnswers.of(refused);
+            throw StoreResponses.of(refused);
         }
     }
 

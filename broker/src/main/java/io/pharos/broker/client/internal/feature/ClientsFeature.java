@@ -34,15 +34,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executor;
 
-/** Who is connected, which queues they lock, and which queues nobody pulls. {@link MembershipFeature} serves their requests. */
+/**
+ * Tracks the connected clients, their queue locks, and stuck queues. {@link MembershipFeature} serves their requests.
+ */
 public final class ClientsFeature implements Feature {
     private static final int RETAINED_PER_LOCK = 300;
     private static final Duration MEMBERS_PERIOD = Duration.ofSeconds(10);
 
-    /** What clients say of themselves may take up a third of the heap. */
+    /** Heartbeat data may use a third of the heap. */
     private static final int HEAP_PART = 3;
 
-    /** Heap for each queue that is remembered: it takes up to a quarter of that. */
+    /** The heap size per tracked queue. An entry uses up to a quarter of that. */
     private static final int HEAP_PER_QUEUE = 2_048;
 
     private final BrokerConfig config;
@@ -87,7 +89,7 @@ public final class ClientsFeature implements Feature {
         locks.limitBy(memory.open("queue_locks", MemoryBudget.Kind.STORED, RETAINED_PER_LOCK));
         stuck.limitBy(memory.open("checked_queues", MemoryBudget.Kind.TRANSIENT, HEAP_PER_QUEUE / 8));
         members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
-        rules = new GroupRules(groups, clients, locks, creating, context.noise());
+        rules = new GroupRules(groups, clients, locks, creating, context.logLimiter());
         names = new KnownNames(topics, groups, clients, rules::exists);
     }
 
@@ -110,12 +112,12 @@ public final class ClientsFeature implements Feature {
         });
         broker.onStart(() -> {
             background.every(stuck.period(), stuck::look);
-            background.every(MEMBERS_PERIOD, () -> members.note(this::present));
+            background.every(MEMBERS_PERIOD, () -> members.note(this::currentMembers));
         });
-        broker.onStop(StopStage.LEAVE, report -> members.noteLast(present()));
+        broker.onStop(StopStage.LEAVE, report -> members.noteLast(currentMembers()));
     }
 
-    private List<Away> present() {
+    private List<Away> currentMembers() {
         return clients.members(stuck.pulled());
     }
 
@@ -143,7 +145,7 @@ public final class ClientsFeature implements Feature {
         return stuck;
     }
 
-    /** What groups may do, and what their members subscribe to. */
+    /** The permissions of groups and the subscriptions of their members. */
     public GroupRules rules() {
         return rules;
     }
@@ -210,8 +212,8 @@ public final class ClientsFeature implements Feature {
         metrics.counter("pharos_consumers_joined_total", "Members that came into a group.", calls::joins);
         metrics.counters(
                 "pharos_consumers_left_total", "Members that left a group, by cause.", List.of("cause"), all -> {
-                    for (Leaving why : Leaving.values()) {
-                        all.call((double) calls.leaves(why), why.name().toLowerCase(Locale.ROOT));
+                    for (Leaving reason : Leaving.values()) {
+                        all.call((double) calls.leaves(reason), reason.name().toLowerCase(Locale.ROOT));
                     }
                 });
         metrics.counter(

@@ -23,13 +23,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets consumers into groups, and creates those that are new, each with the topic of its retries. What many consumers want
- * while the disk is busy is created together. Thread-safe. Source: the original's {@code ClientManageProcessor}.
+ * Admits consumers to groups, and creates new groups with their retry topics. Groups that are requested while the disk
+ * is busy are created together. Thread-safe. Source: Apache RocketMQ's {@code ClientManageProcessor}.
  */
 public final class GroupAdmission implements HeartbeatGroups {
 
-    /** Groups that the clients of one host may have created: a tenth of what there may be. */
-    private static final int MOST_OF_A_HOST = 25_000;
+    /** The number of groups that the clients of one host may create: a tenth of the broker's limit. */
+    private static final int MAX_PER_HOST = 25_000;
 
     private final Groups groups;
     private final Topics topics;
@@ -37,15 +37,15 @@ public final class GroupAdmission implements HeartbeatGroups {
     private final BooleanSupplier isMaster;
     private final Supplier<CompletionStage<@Nullable Void>> registered;
 
-    /** Groups that somebody waits for. */
-    private final Set<String> wanted = ConcurrentHashMap.newKeySet();
+    /** The groups whose creation is pending. */
+    private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
-    private final HostShares shares = new HostShares("groups", MOST_OF_A_HOST, "mqadmin updateSubGroup");
+    private final HostShares quota = new HostShares("groups", MAX_PER_HOST, "mqadmin updateSubGroup");
 
     /**
-     * Asks the tables each time.
+     * Creates the admission, which caches nothing from the tables.
      *
-     * @param creating creates groups, which waits for the disk
+     * @param creating creates groups, which blocks on disk I/O
      * @param registered completes when the name servers have all topics: a consumer queries its retry route next
      */
     public GroupAdmission(
@@ -66,7 +66,7 @@ public final class GroupAdmission implements HeartbeatGroups {
         this.creating = creating;
     }
 
-    private boolean isSettled(String group) {
+    private boolean existsWithRetryTopic(String group) {
         return groups.find(group) != null && topics.find(Names.RETRY + group) != null;
     }
 
@@ -76,47 +76,47 @@ public final class GroupAdmission implements HeartbeatGroups {
         List<String> missing = consumers.stream()
                 .filter(consumer -> !"CONSUME_POP".equals(consumer.consumeType()) || isMaster.getAsBoolean())
                 .map(Membership::group)
-                .filter(group -> !isSettled(group))
+                .filter(group -> !existsWithRetryTopic(group))
                 .toList();
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        List<String> counted = want(missing, host);
+        List<String> counted = reserve(missing, host);
         try {
             return CompletableFuture.runAsync(() -> create(missing), creating)
                     .whenComplete((created, failure) -> {
                         if (failure != null) {
-                            shares.giveBack(host, counted.size());
+                            quota.giveBack(host, counted.size());
                         }
                     })
                     .thenCompose(created -> registered.get());
         } catch (RejectedExecutionException full) {
-            counted.forEach(wanted::remove);
-            shares.giveBack(host, counted.size());
+            counted.forEach(pending::remove);
+            quota.giveBack(host, counted.size());
             throw full;
         }
     }
 
-    /** Counts those that nobody waits for yet: a group is one, however many consumers come with it. */
-    private List<String> want(List<String> missing, String host) {
+    /** Charges the host for the groups that are not pending yet, so that a group counts once for all its consumers. */
+    private List<String> reserve(List<String> missing, String host) {
         List<String> fresh =
-                missing.stream().filter(group -> !wanted.contains(group)).toList();
-        shares.take(host, fresh.size());
-        List<String> counted = fresh.stream().filter(wanted::add).toList();
-        shares.giveBack(host, fresh.size() - counted.size());
+                missing.stream().filter(group -> !pending.contains(group)).toList();
+        quota.take(host, fresh.size());
+        List<String> counted = fresh.stream().filter(pending::add).toList();
+        quota.giveBack(host, fresh.size() - counted.size());
         return counted;
     }
 
-    /** Whoever waits behind another one finds that its groups were created with those of the other. */
+    /** A task that waited for another one finds that its groups were created in the other's batch. */
     private synchronized void create(List<String> missing) {
-        Set<String> together = new TreeSet<>(missing);
-        together.addAll(wanted);
+        Set<String> batch = new TreeSet<>(missing);
+        batch.addAll(pending);
         try {
-            if (!together.stream().allMatch(this::isSettled)) {
-                createAll(together);
+            if (!batch.stream().allMatch(this::existsWithRetryTopic)) {
+                createAll(batch);
             }
         } finally {
-            wanted.removeAll(together);
+            pending.removeAll(batch);
         }
     }
 

@@ -22,41 +22,47 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What groups may do and what their members want, as pulls and failed messages ask for it. Thread-safe; never blocks. */
+/**
+ * Provides the permissions of groups and their members' subscriptions for pulls and retries. Thread-safe; never blocks.
+ */
 public final class GroupRules implements PullGroups, RetryGroups {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRules.class);
 
-    /** Groups that come into being before a heartbeat names them: a tenth of what there may be, for all hosts together. */
-    private static final int MOST_BY_USE = 25_000;
+    /**
+     * The limit, for all hosts together, on groups created by use before a heartbeat: a tenth of the broker's limit.
+     */
+    private static final int MAX_CREATED_BY_USE = 25_000;
 
     private final Groups groups;
     private final Clients clients;
     private final QueueLocks locks;
     private final Executor creating;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private volatile BiPredicate<String, String> poppedLast = (group, topic) -> false;
 
-    /** Groups that are to be created: many pulls use one before it is there. */
-    private final Set<String> wanted = ConcurrentHashMap.newKeySet();
+    /** The groups whose creation is pending. Many pulls may use a group before it exists. */
+    private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
-    /** Those, and those that were created. */
-    private final AtomicInteger begun = new AtomicInteger();
-
-    /** Whether somebody is about to create them, all together: others wait for the same threads. */
-    private final AtomicBoolean isUnderWay = new AtomicBoolean();
+    /** The number of groups that are pending or were created by use. */
+    private final AtomicInteger createdByUse = new AtomicInteger();
 
     /**
-     * Asks the tables each time.
-     *
-     * @param creating creates groups, which waits for the disk
-     * @param noise bounds the log lines of groups that cannot be created
+     * Whether a task to create the pending groups is scheduled. One is enough, and other work needs the same threads.
      */
-    public GroupRules(Groups groups, Clients clients, QueueLocks locks, Executor creating, LogLimiter noise) {
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+    /**
+     * Creates the rules, which cache nothing from the tables.
+     *
+     * @param creating creates groups, which blocks on disk I/O
+     * @param logLimiter limits the log lines about groups that cannot be created
+     */
+    public GroupRules(Groups groups, Clients clients, QueueLocks locks, Executor creating, LogLimiter logLimiter) {
         this.groups = groups;
         this.clients = clients;
         this.locks = locks;
         this.creating = creating;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     /** Sets the test for whether a group's latest progress in a topic was made by pop. */
@@ -75,7 +81,7 @@ public final class GroupRules implements PullGroups, RetryGroups {
 
     /** Whether a group exists, or is being created after its first use. */
     public boolean exists(String group) {
-        return wanted.contains(group) || groups.contains(group);
+        return pending.contains(group) || groups.contains(group);
     }
 
     @Override
@@ -104,9 +110,9 @@ public final class GroupRules implements PullGroups, RetryGroups {
     }
 
     /**
-     * A group's settings. One that is used before any heartbeat named it has the defaults, which it is created with
-     * meanwhile; when that fails, its next use tries again. Beyond what may come into being so, only a heartbeat creates it;
-     * until then it is served, and nothing is kept of it.
+     * Returns a group's settings. A group that is used before any heartbeat names it has the defaults, and is created
+     * with them in the background; if that fails, the next use tries again. Above the limit on such groups, only a
+     * heartbeat creates it. Until then it is served, but none of its state is kept.
      */
     private GroupConfig configOf(String group) {
         GroupConfig known = groups.find(group);
@@ -114,32 +120,32 @@ public final class GroupRules implements PullGroups, RetryGroups {
             return known;
         }
         groups.checkCreatable(group);
-        if (begun.get() < MOST_BY_USE && wanted.add(group)) {
-            begun.incrementAndGet();
+        if (createdByUse.get() < MAX_CREATED_BY_USE && pending.add(group)) {
+            createdByUse.incrementAndGet();
         }
-        if (wanted.contains(group) && isUnderWay.compareAndSet(false, true)) {
+        if (pending.contains(group) && isScheduled.compareAndSet(false, true)) {
             try {
                 creating.execute(this::create);
             } catch (RejectedExecutionException full) {
-                isUnderWay.set(false);
+                isScheduled.set(false);
             }
         }
         return GroupConfig.of(group);
     }
 
     private synchronized void create() {
-        // First, so that who comes too late for this time has another.
-        isUnderWay.set(false);
-        List<String> together = List.copyOf(wanted);
+        // Cleared first, so that a group that misses this batch schedules another.
+        isScheduled.set(false);
+        List<String> batch = List.copyOf(pending);
         try {
-            groups.createAll(together);
+            groups.createAll(batch);
         } catch (RequestFailed failure) {
-            begun.addAndGet(-together.size());
-            if (noise.allows()) {
+            createdByUse.addAndGet(-batch.size());
+            if (logLimiter.allows()) {
                 LOG.warn("creating groups failed, retrying at their next use reason=[{}]", failure.remark());
             }
         } finally {
-            together.forEach(wanted::remove);
+            batch.forEach(pending::remove);
         }
     }
 }

@@ -46,7 +46,7 @@ public final class DedupFeature implements Feature, MasterService {
     private final StorageFeature storage;
     private final Topics topics;
     private final Scheduler background;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final TopicMetrics metrics;
     private final DedupState ids;
     private final Deduplicator deduplicator;
@@ -62,7 +62,7 @@ public final class DedupFeature implements Feature, MasterService {
         this.storage = storage;
         this.topics = topics;
         background = context.background();
-        noise = new LogLimiter(context.clock(), "deduplication", Duration.ofSeconds(10), 5);
+        logLimiter = new LogLimiter(context.clock(), "deduplication", Duration.ofSeconds(10), 5);
         metrics = new TopicMetrics(context.config().get(), topics);
         MessageStore store = storage.store();
         ids = new DedupState(store.settings().root().resolve("dedup"), store, this::longestWindow, context.clock());
@@ -79,7 +79,7 @@ public final class DedupFeature implements Feature, MasterService {
                         metrics.counter(
                                 "pharos_dedup_unverified_total",
                                 "Possible duplicates whose first message retention had deleted."),
-                        noise,
+                        logLimiter,
                         context.clock()));
     }
 
@@ -174,7 +174,7 @@ public final class DedupFeature implements Feature, MasterService {
             }
             return advanced;
         } catch (IOException | UncheckedIOException failure) {
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.error("deduplication index not updated, retrying reason=[{}]", failure.toString());
             }
             return false;

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * a request travels in an envelope that the server signs. Thread-safe.
  */
 final class Forwarding {
-    private static final long ASK_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long RECHECK_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MAX_BROKERS = 1_000;
 
     private final ClusterClient cluster;
@@ -35,7 +35,7 @@ final class Forwarding {
     private final boolean signs;
     private final Clock clock;
 
-    /** When brokers last said that they accept no envelope, as those of Apache RocketMQ do. */
+    /** When brokers last responded that they accept no envelope, as those of Apache RocketMQ do. */
     private final Cache<String, Long> plain = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumSize(MAX_BROKERS)
@@ -51,7 +51,7 @@ final class Forwarding {
     CompletableFuture<Command> call(VerifiedConnection client, String address, Request request, Duration timeout) {
         Request signed = client.sign(request);
         Long refused = controlled && signs ? plain.getIfPresent(address) : null;
-        if (!controlled || !signs || (refused != null && clock.monotonicNanos() - refused < ASK_AGAIN_NANOS)) {
+        if (!controlled || !signs || (refused != null && clock.monotonicNanos() - refused < RECHECK_NANOS)) {
             return cluster.call(address, signed, timeout);
         }
         Command inner = Command.request(request.spec().code(), 0, signed.toExt(), signed.body());

@@ -63,7 +63,7 @@ public final class ProgressFeature implements Feature {
     private final Reports reports;
     private final Scheduler timer;
     private final Executor background;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
     public ProgressFeature(
             FeatureContext context,
@@ -74,7 +74,7 @@ public final class ProgressFeature implements Feature {
         config = context.config().get();
         timer = context.timer();
         background = context.backgroundExecutor();
-        noise = context.noise();
+        logLimiter = context.logLimiter();
         this.offsets = offsets.table();
         queues = offsets.queues();
         this.clients = clients;
@@ -97,7 +97,7 @@ public final class ProgressFeature implements Feature {
                         .on(UpdateConsumerOffset::consumerGroup, UpdateConsumerOffset::topic)
                         .onAnyReplica(),
                 server(GetAllConsumerOffset.SPEC, Action.GET));
-        new OffsetHandlers(offsets, queues, clients.names(), noise, timer, clients.registry())
+        new OffsetHandlers(offsets, queues, clients.names(), logLimiter, timer, clients.registry())
                 .enter(table, lookups, admin);
         if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
             table.intercept(

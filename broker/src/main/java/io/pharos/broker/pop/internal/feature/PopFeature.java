@@ -140,7 +140,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                         threads.reading,
                         pull.filters(),
                         limits,
-                        context.noise()));
+                        context.logLimiter()));
         handlers = new PopHandlers(service, statistics, context.guard());
         modes = new RequestModes(
                 config.get().configFolder().resolve("messageRequestMode.json"), FileOps.system(), storage.state());

@@ -64,7 +64,7 @@ public final class PullFeature implements Feature {
                         clients.rules(),
                         settings),
                 new PulledOffsets(
-                        offsets, clients.registry(), clients.stuck(), context.noise(), clients.rules()::exists),
+                        offsets, clients.registry(), clients.stuck(), context.logLimiter(), clients.rules()::exists),
                 settings,
                 context.clock(),
                 statistics,

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What pulls say of offsets, and what offsets say to pulls. Nothing is kept of a group that is not there: whoever pulls may
- * make up as many names as he likes. Thread-safe.
+ * Connects pulls to the offset table. No state is kept for a group that does not exist, because a consumer can invent
+ * any number of names. Thread-safe.
  */
 final class PulledOffsets implements Progress {
     private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
@@ -25,22 +25,23 @@ final class PulledOffsets implements Progress {
     private final Offsets offsets;
     private final Clients clients;
     private final StuckQueues stuck;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Predicate<String> groups;
 
     /**
-     * Works on a table.
+     * Creates the adapter.
      *
-     * @param clients see who asks for what
-     * @param stuck sees which queues are pulled
-     * @param noise bounds the log lines of commits that came with pulls and were refused
-     * @param groups whether there is a group
+     * @param clients records which connection pulls which queue
+     * @param stuck records which queues are pulled
+     * @param logLimiter limits the log lines about rejected commits that came with pulls
+     * @param groups whether a group exists
      */
-    PulledOffsets(Offsets offsets, Clients clients, StuckQueues stuck, LogLimiter noise, Predicate<String> groups) {
+    PulledOffsets(
+            Offsets offsets, Clients clients, StuckQueues stuck, LogLimiter logLimiter, Predicate<String> groups) {
         this.offsets = offsets;
         this.clients = clients;
         this.stuck = stuck;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
         this.groups = groups;
     }
 
@@ -116,8 +117,8 @@ final class PulledOffsets implements Progress {
             }
             offsets.commit(group, topic, queueId, offset, mayRewind);
         } catch (RequestFailed refusal) {
-            // The pull itself is answered all the same: its client has no place for this refusal.
-            if (noise.allows()) {
+            // The pull is still served, because its response has no field for this error.
+            if (logLimiter.allows()) {
                 LOG.warn(
                         "commit of a pull refused group=[{}] topic=[{}] queue=[{}] offset=[{}] reason=[{}]",
                         Quoted.bounded(group),

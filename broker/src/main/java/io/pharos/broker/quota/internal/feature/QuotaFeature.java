@@ -91,7 +91,7 @@ public final class QuotaFeature implements Feature {
         creators = new Creators(storage.state(), context.memory());
         shared = new Throttling(
                 new Usages(table, context.clock()),
-                new ThrottleStats(context.noise(), context.clock()),
+                new ThrottleStats(context.logLimiter(), context.clock()),
                 context.timer(),
                 context.clock(),
                 () -> maxDelayNanos,

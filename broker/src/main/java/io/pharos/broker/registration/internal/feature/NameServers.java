@@ -30,13 +30,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The broker's dealings with its name servers, with the threads and connections that they need. Thread-safe. */
+/** The broker's registration with its name servers, with the threads and connections that it needs. Thread-safe. */
 public final class NameServers implements AutoCloseable {
-    private static final Duration FAREWELL = Duration.ofSeconds(3);
-    private static final Duration ANNOUNCED = Duration.ofSeconds(2);
+    private static final Duration UNREGISTER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(2);
     private static final int LOOKUPS = 16;
 
-    /** A name that nobody answers for holds up only a few others. */
+    /** Several threads, so that a lookup that hangs delays only a few others. */
     private static final int LOOKUP_THREADS = 4;
 
     private final NameServerCalls calls = new NameServerCalls();
@@ -47,14 +47,14 @@ public final class NameServers implements AutoCloseable {
     private List<String> addresses;
     private boolean started;
     private volatile long epoch;
-    private final boolean severalBehindAName;
+    private final boolean discoversByDns;
 
     /**
-     * Registers nowhere before {@link #announce}.
+     * Does not register before {@link #announce}.
      *
-     * @param state what is announced; must not block
-     * @param orderTopics is given the name servers' table of ordered topics; must not block
-     * @param credential that the broker signs with at present; null for none
+     * @param state supplies the state to register; must not block
+     * @param orderTopics receives the name servers' table of ordered topics; must not block
+     * @param credential supplies the broker's current signing credential; null for none
      */
     public NameServers(
             BrokerConfig config,
@@ -65,7 +65,7 @@ public final class NameServers implements AutoCloseable {
             Clock clock)
             throws IOException {
         addresses = config.list(BrokerKeys.NAMESRV_ADDR);
-        severalBehindAName = config.get(BrokerKeys.FETCH_NAME_SRV_ADDR_BY_DNS_LOOKUP);
+        discoversByDns = config.get(BrokerKeys.FETCH_NAME_SRV_ADDR_BY_DNS_LOOKUP);
         client = new RemotingClient(
                 "registrar",
                 RemotingSetup.ofClient(config),
@@ -73,7 +73,7 @@ public final class NameServers implements AutoCloseable {
                 List.of(calls),
                 clock,
                 timer);
-        // After what may fail.
+        // Created after the steps that may fail.
         loop = new EventLoop("registrar");
         lookups = new WorkerPool("lookup", LOOKUP_THREADS, LOOKUPS);
         registrar = new Registrar(
@@ -95,7 +95,7 @@ public final class NameServers implements AutoCloseable {
                 .withTimeout(Duration.ofMillis(config.get(BrokerKeys.REGISTER_BROKER_TIMEOUT_MILLS)));
     }
 
-    /** Answers what name servers send to the broker's own port. */
+    /** Registers the handlers for requests that name servers send to the broker's own port. */
     public void enter(RequestTable.Builder table) {
         calls.enterIntoServer(table);
     }
@@ -111,7 +111,7 @@ public final class NameServers implements AutoCloseable {
         if (!started || addresses.equals(previous)) {
             return;
         }
-        if (severalBehindAName) {
+        if (discoversByDns) {
             registrar.startBehind(addresses);
         } else {
             registrar.nameServers(addresses);
@@ -141,7 +141,7 @@ public final class NameServers implements AutoCloseable {
 
     private void start() {
         started = true;
-        if (severalBehindAName) {
+        if (discoversByDns) {
             registrar.startBehind(addresses);
         } else {
             registrar.start(addresses);
@@ -159,21 +159,21 @@ public final class NameServers implements AutoCloseable {
     }
 
     /**
-     * Completes when the name servers know of all changes up to now; one that does not answer is not waited for long. Who
-     * creates a topic looks for its route next.
+     * Completes when the name servers have all changes so far, because a client that creates a topic queries its route
+     * next. An unresponsive name server is waited for only briefly.
      */
     public CompletionStage<@Nullable Void> announced() {
-        return registrar.announced(ANNOUNCED);
+        return registrar.announced(REGISTER_TIMEOUT);
     }
 
-    /** How the broker stands with each of them. */
+    /** The registration status of each name server. */
     public List<NameServerStatus> status() {
         return registrar.status();
     }
 
-    /** Takes leave of all, waiting a few seconds at most. */
+    /** Unregisters from all name servers, waiting a few seconds at most. */
     public Farewell leave() {
-        return registrar.unregister(FAREWELL).join();
+        return registrar.unregister(UNREGISTER_TIMEOUT).join();
     }
 
     @Override

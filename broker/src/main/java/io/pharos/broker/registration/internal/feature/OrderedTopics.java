@@ -6,10 +6,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Marks the topics as ordered that name servers have in their table of such, namespace {@code ORDER_TOPIC_CONFIG}. It comes
- * with the answer to each registration, so a topic that is created later, or could not be stored, gets its mark with the next.
+ * Marks the topics as ordered that the name servers list in the namespace {@code ORDER_TOPIC_CONFIG}. The list comes
+ * with every registration response, so a topic that is created later, or whose mark could not be stored, is marked
+ * after the next registration.
  *
- * @param writing waits for the disk
+ * @param writing runs the change, which blocks on disk I/O
  */
 record OrderedTopics(Topics topics, Executor writing) implements Consumer<SortedMap<String, String>> {
     @Override

@@ -22,7 +22,7 @@ import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.util.List;
 
-/** Registers the broker's topics with the name servers. Replication says in which role. */
+/** Registers the broker's topics with the name servers. Replication decides the role. */
 public final class RegistrationFeature implements Feature {
     private final ServicePermission permission;
     private final Topics topics;
@@ -62,7 +62,7 @@ public final class RegistrationFeature implements Feature {
             topics.onChange(nameServers::changed);
             routePermission.watch(timer, nameServers::changed);
         });
-        // Producers that have not heard of it yet are served until the end: some would not try another broker.
+        // Producers that still have the old route are served until the end, because some would not try another broker.
         broker.onStop(
                 StopStage.LEAVE, report -> report.unnotified(nameServers.leave().untold()));
         broker.onStop(StopStage.CLOSE, report -> nameServers.close());

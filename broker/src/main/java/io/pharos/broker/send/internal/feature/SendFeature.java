@@ -51,7 +51,7 @@ public final class SendFeature implements Feature {
 
     private final Clients clients;
     private final AccessGuard guard;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Clock clock;
     private final Retrying retrying;
     private final Sending sending;
@@ -66,7 +66,7 @@ public final class SendFeature implements Feature {
             Statistics statistics) {
         LiveConfig config = context.config();
         guard = context.guard();
-        noise = context.noise();
+        logLimiter = context.logLimiter();
         clock = context.clock();
         this.clients = clients.registry();
         SendSettings settings = settings(config.get());
@@ -99,7 +99,8 @@ public final class SendFeature implements Feature {
                         .onGroup(SendBack::group)
                         .onRecord(SendBack::physicalOffset)
                         .relayed());
-        new SendHandlers(sending, retrying).enter(table, broker.pool(Pool.CREATING), broker.pool(Pool.LOOKUPS), noise);
+        new SendHandlers(sending, retrying)
+                .enter(table, broker.pool(Pool.CREATING), broker.pool(Pool.LOOKUPS), logLimiter);
         new ReplyHandlers(sending, this::requester, clock).enter(table, broker.pool(Pool.CREATING));
         broker.onConfigure(next -> sending.configure(settings(next)));
     }

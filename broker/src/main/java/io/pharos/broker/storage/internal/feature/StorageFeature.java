@@ -21,7 +21,7 @@ import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.role.internal.Role;
 import io.pharos.broker.schedule.internal.WorkLoop;
-import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
@@ -144,7 +144,7 @@ public final class StorageFeature implements Feature {
     private CompletionStage<Reply> refuseOnSlave(
             Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         store.fenced().ifPresent(refused -> {
-            throw StoreAnswers.of(refused);
+            throw StoreResponses.of(refused);
         });
         return handler.get();
     }

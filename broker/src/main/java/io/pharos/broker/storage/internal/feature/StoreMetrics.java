@@ -6,7 +6,7 @@ import io.pharos.store.MessageStore;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 
-/** What is on the disk. Source of the names: {@code DefaultStoreMetricsConstant}. */
+/** The metrics of the store. Source of the names: {@code DefaultStoreMetricsConstant}. */
 record StoreMetrics(BrokerMetrics metrics, MessageStore store, Clock clock) {
     void register() {
         for (String name : List.of("rocketmq_storage_size", "rocketmq_storage_size_bytes")) {

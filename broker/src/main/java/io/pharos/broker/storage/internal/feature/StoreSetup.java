@@ -10,14 +10,14 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What the configuration means for the store. */
+/** Derives the store's settings from the configuration. */
 public final class StoreSetup {
     private static final int PAGE = 4096;
     private static final int ENTRY = 20;
 
     private StoreSetup() {}
 
-    /** How messages are kept. */
+    /** Builds the store's settings. */
     public static StoreSettings of(BrokerConfig config) {
         Path root = config.place(BrokerKeys.STORE_PATH_ROOT_DIR);
         return new StoreSettings(
@@ -36,7 +36,7 @@ public final class StoreSetup {
                 config.keyIndex());
     }
 
-    /** Records within this distance of the log's end are taken to be in the page cache. */
+    /** Records within this distance of the log's end are assumed to be in the page cache. */
     public static long pageCacheBytes(BrokerConfig config) {
         long physical =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();

@@ -68,16 +68,16 @@ public final class TimersFeature implements Feature {
         this.storage = storage;
         settings = settingsOf(config.get());
         metrics = new TimerMetrics(new TopicMetrics(config.get(), topics));
-        LogLimiter noise = new LogLimiter(clock, "timed messages", Duration.ofSeconds(10), 20);
+        LogLimiter logLimiter = new LogLimiter(clock, "timed messages", Duration.ofSeconds(10), 20);
         MessageStore store = storage.store();
         Parking parking = new Parking(store, topics);
         pending = new TimerTable(
                 store.settings().root().resolve("timers"),
                 TimersFeature::startMerge,
                 visitor -> ApacheTimers.replay(store, visitor),
-                noise);
+                logLimiter);
         timers = new Timers(pending, parking, storage.state(), () -> settings, lookups, clock);
-        delivery = new TimerDelivery(pending, parking, storage.state(), () -> settings, metrics::delivered, noise);
+        delivery = new TimerDelivery(pending, parking, storage.state(), () -> settings, metrics::delivered, logLimiter);
     }
 
     private static TimerSettings settingsOf(BrokerConfig config) {

@@ -72,7 +72,7 @@ public final class TransactionsFeature implements Feature {
     private final Timers timers;
     private final WaitingRoom levels;
     private final int maxOpen;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final AccessGuard guard;
     private final TopicMetrics metrics;
     private final Map<Decision, ObjLongConsumer<String>> decisions;
@@ -99,7 +99,7 @@ public final class TransactionsFeature implements Feature {
         levels = new WaitingRoom(StoreSetup.delays(config));
         maxOpen = (int) (context.memory().heapBytes() / HEAP_PER_TRANSACTION);
         settings = settingsOf(config, maxOpen);
-        noise = new LogLimiter(context.clock(), "transactions", Duration.ofSeconds(10), 20);
+        logLimiter = new LogLimiter(context.clock(), "transactions", Duration.ofSeconds(10), 20);
         // Source of names and buckets: Apache RocketMQ's BrokerMetricsManager.
         metrics = new TopicMetrics(config, topics);
         decisions = Map.of(
@@ -139,7 +139,8 @@ public final class TransactionsFeature implements Feature {
                 config.get(BrokerKeys.BROKER_NAME),
                 (group, topic) -> clients.nextProducer(
                         group, producer -> guard.allows(producer, Action.PUB, Resource.topic(topic))));
-        checks = new TransactionChecks(open, transactions, checker, storage.state(), topics, this::storeOffset, noise);
+        checks = new TransactionChecks(
+                open, transactions, checker, storage.state(), topics, this::storeOffset, logLimiter);
     }
 
     private static TransactionSettings settingsOf(BrokerConfig config, int maxOpen) {
@@ -180,7 +181,8 @@ public final class TransactionsFeature implements Feature {
                 // Update on topics alone is the right to reset offsets, which every consumer of ACL 1.0 has.
                 operator(ResolveTransaction.SPEC, Action.UPDATE)
                         .on(request -> List.of(Resource.topic(Resource.ALL), Resource.CLUSTER)));
-        new TransactionHandlers(transactions, guard, noise).enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
+        new TransactionHandlers(transactions, guard, logLimiter)
+                .enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
         broker.onConfigure(next -> settings = settingsOf(next, maxOpen));
         broker.metrics(shown -> {
             metrics.register(shown);

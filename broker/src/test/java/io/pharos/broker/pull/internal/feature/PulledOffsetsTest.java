@@ -40,8 +40,8 @@ class PulledOffsetsTest {
                 Duration.ofSeconds(60),
                 new StuckQueues.Rules(topic -> 1, (group, topic) -> null),
                 broker.clock);
-        LogLimiter noise = new LogLimiter(broker.clock, "commits", Duration.ofSeconds(10), 20);
-        PulledOffsets pulls = new PulledOffsets(offsets, broker.clients, stuck, noise, broker.groups::contains);
+        LogLimiter logLimiter = new LogLimiter(broker.clock, "commits", Duration.ofSeconds(10), 20);
+        PulledOffsets pulls = new PulledOffsets(offsets, broker.clients, stuck, logLimiter, broker.groups::contains);
 
         for (String group : new String[] {"made-up", "there"}) {
             pulls.commit(group, "T", 0, 7);

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A registration as it goes to every name server. Immutable.
+ * An encoded registration, shared by all name servers. Immutable.
  *
- * @param whole whether all topics are in it, not one alone
- * @param version that the name servers hold after it
- * @param names of the topics in it
- * @param bodies one, or the pieces of a split registration in their order
+ * @param full whether it has all topics, not just one
+ * @param version the data version that the name servers hold afterwards
+ * @param names the names of its topics
+ * @param bodies one body, or the pieces of a split registration in order
  */
-record Announcement(boolean whole, DataVersion version, Set<String> names, List<Body> bodies) {
+record EncodedRegistration(boolean full, DataVersion version, Set<String> names, List<Body> bodies) {
 
     /** Bytes of all bodies. */
     long bytes() {

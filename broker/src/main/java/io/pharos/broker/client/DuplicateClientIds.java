@@ -12,32 +12,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds client ids that two living connections use, each use by itself. A client that lost its connection and comes over a
- * new one is none, though the old one may not have ended here yet: nothing more is heard over that. Thread-safe.
+ * Detects client ids that two live connections use, separately for consuming and producing. A client that reconnects is
+ * not a duplicate even if its old connection is still open here, because nothing more arrives on that connection.
+ * Thread-safe.
  */
-final class Namesakes {
-    /** What was under way over the old connection when the new one came has arrived by then. */
+final class DuplicateClientIds {
+    /** Data that was in flight on the old connection when the new one opened has arrived after this time. */
     private static final long MARGIN_NANOS = Duration.ofMillis(200).toNanos();
 
-    private static final int MOST_FINDINGS = 10;
+    private static final int MAX_FINDINGS = 10;
 
     private final Clock clock;
     private final Map<String, List<Session>> sessions = new HashMap<>();
     private final List<Pair> pairs = new ArrayList<>();
 
-    Namesakes(Clock clock) {
+    DuplicateClientIds(Clock clock) {
         this.clock = clock;
     }
 
-    /** What an id is used for, and what comes of it when two clients have the same. */
+    /** What a client id is used for, and the effect of a duplicate. */
     enum Use {
-        /** Members of a group with one id are given the same queues. */
+        /** Group members with the same id are assigned the same queues. */
         CONSUMING("both get the same queues"),
 
-        /** What consumers answer to a producer is sent to the newest client with its id. */
+        /** Consumers' replies to a producer go to the newest client with the producer's id. */
         PRODUCING("both produce, and replies to the older go to the newer");
 
-        /** What comes of it, as a part of a sentence. */
+        /** The effect of a duplicate, as part of a sentence. */
         final String consequence;
 
         Use(String consequence) {
@@ -58,7 +59,7 @@ final class Namesakes {
         final Session newer;
         final Use use;
         private final long sinceNanos;
-        private boolean asked;
+        private boolean probed;
         private boolean found;
 
         private Pair(Session older, Session newer, Use use, long sinceNanos) {
@@ -96,13 +97,13 @@ final class Namesakes {
 
     synchronized void remove(Session session) {
         List<Session> same = sessions.get(session.clientId);
-        int at = same == null ? -1 : same.indexOf(session);
-        if (same != null && at >= 0) {
-            same.remove(at);
+        int index = same == null ? -1 : same.indexOf(session);
+        if (same != null && index >= 0) {
+            same.remove(index);
             pairs.removeIf(pair -> pair.older == session || pair.newer == session);
-            if (at > 0 && at < same.size()) {
-                // Those before and after it have not been compared with each other.
-                pair(same.get(at - 1), same.get(at));
+            if (index > 0 && index < same.size()) {
+                // Its two neighbours have not been compared with each other yet.
+                pair(same.get(index - 1), same.get(index));
             }
             if (same.isEmpty()) {
                 sessions.remove(session.clientId);
@@ -110,7 +111,7 @@ final class Namesakes {
         }
     }
 
-    /** The connection of another client with that id that is given queues by it; null for none. */
+    /** Returns another connection whose client has the id and is assigned queues by it; null if there is none. */
     synchronized @Nullable Connection find(String clientId, long otherThanConnection) {
         for (Session session : sessions.getOrDefault(clientId, List.of())) {
             if (session.connection.id() != otherThanConnection && session.sharesQueues()) {
@@ -128,13 +129,13 @@ final class Namesakes {
     }
 
     /**
-     * Looks whether both of a pair live.
+     * Checks whether both clients of each pair are alive. No lock is held when a callback runs.
      *
-     * @param ask is given whom to ask for a sign of life
-     * @param found is given each pair that was found to live, once; neither is called with a lock held
+     * @param probe receives the sessions to probe
+     * @param found receives each pair whose clients are both alive, once
      */
-    void look(Consumer<Session> ask, Consumer<Pair> found) {
-        List<Session> toAsk = new ArrayList<>();
+    void scan(Consumer<Session> probe, Consumer<Pair> found) {
+        List<Session> toProbe = new ArrayList<>();
         List<Pair> alive = new ArrayList<>();
         synchronized (this) {
             long now = clock.monotonicNanos();
@@ -145,13 +146,13 @@ final class Namesakes {
                 if (pair.older.connection.heardNanos() - pair.sinceNanos >= MARGIN_NANOS) {
                     pair.found = true;
                     alive.add(pair);
-                } else if (!pair.asked) {
-                    pair.asked = true;
-                    toAsk.add(pair.older);
+                } else if (!pair.probed) {
+                    pair.probed = true;
+                    toProbe.add(pair.older);
                 }
             }
         }
-        toAsk.forEach(ask);
+        toProbe.forEach(probe);
         alive.forEach(found);
     }
 
@@ -159,17 +160,17 @@ final class Namesakes {
         return pairs.stream().filter(pair -> pair.found && pair.isInUse()).toList();
     }
 
-    /** Ids of which two users were found that are still there. */
+    /** The number of confirmed duplicate ids whose clients are still connected. */
     int count() {
         return (int)
                 found().stream().map(pair -> pair.older.clientId).distinct().count();
     }
 
-    /** A sentence for each pair that was found in a group, the first ten of them. */
+    /** Describes the first ten confirmed duplicates of a group, one sentence each. */
     List<String> findings(Use use, String group) {
         return found().stream()
                 .filter(pair -> pair.use == use && pair.isOf(group))
-                .limit(MOST_FINDINGS)
+                .limit(MAX_FINDINGS)
                 .map(pair -> "client id[" + Quoted.bounded(pair.older.clientId) + "] is used by "
                         + pair.older.connection.peer() + " and " + pair.newer.connection.peer() + ": " + use.consequence
                         + "; give each process an instanceName of its own")

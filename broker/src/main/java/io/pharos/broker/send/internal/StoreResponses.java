@@ -9,11 +9,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** What a store's refusal is for a client. */
-public final class StoreAnswers {
-    private StoreAnswers() {}
+/** Converts the store's results and rejections to responses for clients. */
+public final class StoreResponses {
+    private StoreResponses() {}
 
-    /** What was stored; throws what a client is to hear when the store refused it after all. */
+    /** Returns the result of an append, or throws the error for the client if the append failed. */
     public static Appended outcome(@Nullable Appended appended, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof StoreRefused refused) {
@@ -56,8 +56,8 @@ public final class StoreAnswers {
         });
     }
 
-    /** Refuses what the store would not take; to be asked before a topic is created for a message. */
-    public static void checkTaking(MessageStore store) {
+    /** Throws if the store rejects messages. Must be called before a topic is created for a message. */
+    public static void checkWritable(MessageStore store) {
         store.fenced().or(store::refusal).ifPresent(refused -> {
             throw of(refused);
         });
@@ -66,7 +66,7 @@ public final class StoreAnswers {
     public static RequestFailed of(StoreRefused refused) {
         int code = switch (refused.reason()) {
             case ILLEGAL -> ResponseCode.MESSAGE_ILLEGAL;
-            // Not SYSTEM_BUSY, which producers of 4.9 take as final: on this one all of them try another broker.
+            // Not SYSTEM_BUSY, which 4.9 producers treat as final. On this code, all producers try another broker.
             case BUSY, UNAVAILABLE, CLOSED -> ResponseCode.SERVICE_NOT_AVAILABLE;
         };
         return new RequestFailed(code, String.valueOf(refused.getMessage()));

@@ -10,23 +10,23 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What all links to name servers have in common.
+ * The dependencies that all links to name servers share.
  *
- * @param announcer says what is registered
- * @param orderTopics is given the table of ordered topics that comes with answers
- * @param scheduler on whose thread everything of the links happens
- * @param noise bounds log lines that name servers can cause
+ * @param encoder builds the registrations
+ * @param orderTopics receives the table of ordered topics from responses
+ * @param scheduler the thread on which all work of the links runs
+ * @param logLimiter limits the log lines that name servers can cause
  */
-record LinkSurroundings(
+record LinkContext(
         Supplier<RegistrationProfile> profile,
-        Announcer announcer,
+        RegistrationEncoder encoder,
         Consumer<SortedMap<String, String>> orderTopics,
         NameServerConnector connector,
         NameLookup lookup,
         Clock clock,
         Scheduler scheduler,
         RandomGenerator random,
-        LogLimiter noise) {
+        LogLimiter logLimiter) {
     BrokerIdentity self() {
         return profile.get().self();
     }

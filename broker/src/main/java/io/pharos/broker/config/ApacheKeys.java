@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The original's keys that have no effect here, so that an operator's file is accepted as it is. Most are shown and left
- * alone; a few ask for what would silently be lost, and keep the broker from starting. Each is a word {@code
- * name=default}; one whose default depends on the machine has none. Source: {@code BrokerConfig}, {@code
- * MessageStoreConfig} and {@code AuthConfig} of 5.5.0, and what 4.9.7 had besides.
+ * The keys of Apache RocketMQ that have no effect here, so that an operator's file is accepted unchanged. Most are
+ * shown and ignored. A few request behaviour that would silently be lost, and make startup fail. Each key is written as
+ * {@code name=default}; the default is empty if it depends on the machine. Source: {@code BrokerConfig}, {@code
+ * MessageStoreConfig} and {@code AuthConfig} of 5.5.0, and the additional keys of 4.9.7.
  */
-final class OriginalKeys {
+final class ApacheKeys {
     private static final List<Group> GROUPS = List.of(
             new Group(
                     Kind.REFUSED,
@@ -211,12 +211,12 @@ final class OriginalKeys {
                     rocksdbFlushWalFrequency=1024 rocksdbWalFileRollingThreshold=1073741824
                     useSeparateStorePathForRocksdbCQ=false useSingleRocksDBForAllConfigs=false"""));
 
-    /** All of them, and those of the original's transport. */
+    /** All these keys, and those of Apache RocketMQ's transport. */
     static final List<ConfigKey<?>> ALL = Stream.concat(
                     GROUPS.stream().flatMap(group -> group.keys().stream()), UnusedKeys.ofTransport(Use.NONE).stream())
             .toList();
 
-    private OriginalKeys() {}
+    private ApacheKeys() {}
 
     /** A sentence for each setting that would silently lose something. */
     static List<String> refused(Settings config) {
@@ -224,46 +224,46 @@ final class OriginalKeys {
                 .filter(group -> group.kind() == Kind.REFUSED)
                 .flatMap(group -> group.keys().stream()
                         .filter(key -> !config.get(key).equalsIgnoreCase(key.defaultValue()))
-                        .map(key -> key + "=" + config.get(key) + ": " + group.why()))
+                        .map(key -> key + "=" + config.get(key) + ": " + group.reason()))
                 .toList();
     }
 
     private enum Kind {
         /** Accepted and shown. */
         UNUSED,
-        /** Accepted and shown to nobody. */
+        /** Accepted and never shown. */
         SECRET,
         /** Accepted with its default only. */
         REFUSED
     }
 
     /**
-     * Keys with one reason.
+     * Keys that share a reason.
      *
-     * @param why they have no effect; the second half of a sentence for those that are refused
+     * @param reason why they have no effect; for refused keys, the second half of a sentence
      */
-    private record Group(Kind kind, String why, List<ConfigKey<String>> keys) {
-        Group(Kind kind, String why, String words) {
+    private record Group(Kind kind, String reason, List<ConfigKey<String>> keys) {
+        Group(Kind kind, String reason, String words) {
             this(
                     kind,
-                    why,
+                    reason,
                     Stream.of(words.split("\\s+"))
-                            .map(word -> key(kind, why, word))
+                            .map(word -> key(kind, reason, word))
                             .toList());
         }
 
-        private static ConfigKey<String> key(Kind kind, String why, String word) {
+        private static ConfigKey<String> key(Kind kind, String reason, String word) {
             int equals = word.indexOf('=');
             String name = word.substring(0, equals);
             return switch (kind) {
-                case UNUSED -> ConfigKey.text(name, word.substring(equals + 1), Use.NONE, why);
-                case SECRET -> ConfigKey.secret(name, Use.NONE, why);
+                case UNUSED -> ConfigKey.text(name, word.substring(equals + 1), Use.NONE, reason);
+                case SECRET -> ConfigKey.secret(name, Use.NONE, reason);
                 case REFUSED ->
                     ConfigKey.text(
                             name,
                             word.substring(equals + 1),
                             Use.START,
-                            "Accepted with its default only: " + why + ".");
+                            "Accepted with its default only: " + reason + ".");
             };
         }
     }

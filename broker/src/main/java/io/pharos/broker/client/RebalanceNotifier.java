@@ -1,0 +1,155 @@
+package io.pharos.broker.client;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Decides when the members of a group get a rebalance notification. Thread-safe.
+ *
+ * <p>A leave is notified at once, because other members must take over, unless the group was just notified. Leaves may
+ * borrow one notification from the next window.
+ *
+ * <p>A join is notified after a short quiet period, so that many joins cause one notification. No join waits longer
+ * than the window, and such notifications are at least a window apart.
+ */
+final class RebalanceNotifier {
+    /** The quiet period that ends a burst of changes is the window divided by this number. */
+    private static final int QUIET_DIVISOR = 10;
+
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final Executor caughtUp;
+    private final long windowNanos;
+    private final long quietNanos;
+    private final Consumer<String> notifyGroup;
+    private final Map<String, GroupState> groups = new HashMap<>();
+
+    /**
+     * Creates the notifier.
+     *
+     * @param caughtUp runs a task once all requests that have already arrived are handled, so that time in which
+     *     heartbeats are queued does not count as quiet
+     * @param notifyGroup receives the group to notify now, on the caller's thread or that of {@code caughtUp}
+     */
+    RebalanceNotifier(
+            Clock clock, Scheduler scheduler, Executor caughtUp, Duration window, Consumer<String> notifyGroup) {
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.caughtUp = caughtUp;
+        this.windowNanos = window.toNanos();
+        this.quietNanos = windowNanos / QUIET_DIVISOR;
+        this.notifyGroup = notifyGroup;
+    }
+
+    private static final class GroupState {
+        /** The time of the last notification; initially one window before the first change. */
+        private long lastNanos;
+
+        /** Each notification advances this time by one window. */
+        private long spentUntilNanos;
+
+        /** Whether a change has not been notified yet. */
+        private boolean isPending;
+
+        /** Whether the pending changes include a leave. */
+        private boolean isLeavePending;
+
+        /** The latest time of the pending notification, if the rate limit allows it then. */
+        private long latestNanos;
+
+        private long dueNanos;
+        private Scheduler.Cancellation timer = () -> {};
+
+        private GroupState(long lastNanos, long now) {
+            this.lastNanos = lastNanos;
+            spentUntilNanos = now;
+        }
+    }
+
+    /**
+     * Reports a change in a group.
+     *
+     * @param isLeave whether a member has left
+     */
+    void changed(String group, boolean isLeave) {
+        synchronized (groups) {
+            long now = clock.monotonicNanos();
+            GroupState state = groups.computeIfAbsent(group, name -> new GroupState(now - windowNanos, now));
+            if (!isLeave || now - state.spentUntilNanos < 0) {
+                defer(group, state, isLeave, now);
+                return;
+            }
+            markNotified(state, now);
+        }
+        notifyGroup.accept(group);
+    }
+
+    private void defer(String group, GroupState state, boolean isLeave, long now) {
+        boolean isNew = !state.isPending;
+        if (isNew) {
+            state.isPending = true;
+            state.latestNanos = now + windowNanos;
+        }
+        state.isLeavePending |= isLeave;
+        long quietUntil = now + Math.min(quietNanos, state.latestNanos - now);
+        long allowed = state.isLeavePending ? state.spentUntilNanos - windowNanos : state.lastNanos + windowNanos;
+        long before = state.dueNanos;
+        state.dueNanos = quietUntil - allowed > 0 ? quietUntil : allowed;
+        // A timer that fires too early reschedules itself. Only one that would fire too late is replaced.
+        if (isNew || state.dueNanos - before < 0) {
+            startTimer(group, state, now);
+        }
+    }
+
+    private void startTimer(String group, GroupState state, long now) {
+        state.timer.cancel();
+        state.timer = scheduler.schedule(Duration.ofNanos(state.dueNanos - now), () -> onTimer(group, state));
+    }
+
+    private void markNotified(GroupState state, long now) {
+        state.isPending = false;
+        state.isLeavePending = false;
+        state.lastNanos = now;
+        state.spentUntilNanos = now + windowNanos + Math.max(0, state.spentUntilNanos - now);
+    }
+
+    private void onTimer(String group, GroupState state) {
+        synchronized (groups) {
+            long now = clock.monotonicNanos();
+            if (state.isPending && now - state.dueNanos < 0) {
+                startTimer(group, state, now);
+            } else if (state.isPending) {
+                long due = state.dueNanos;
+                caughtUp.execute(() -> notifyUnlessPostponed(group, state, due));
+            }
+        }
+    }
+
+    private void notifyUnlessPostponed(String group, GroupState state, long due) {
+        synchronized (groups) {
+            long now = clock.monotonicNanos();
+            if (!state.isPending) {
+                return;
+            }
+            if (state.dueNanos != due) {
+                startTimer(group, state, now);
+                return;
+            }
+            markNotified(state, now);
+        }
+        notifyGroup.accept(group);
+    }
+
+    /** Forgets groups that have not changed for a while and have no pending notification. */
+    void forgetOld() {
+        synchronized (groups) {
+            long now = clock.monotonicNanos();
+            groups.values().removeIf(state -> !state.isPending && now - state.spentUntilNanos >= 0);
+        }
+    }
+}

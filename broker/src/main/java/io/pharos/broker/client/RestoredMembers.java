@@ -1,0 +1,171 @@
+package io.pharos.broker.client;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.pull.PullGroups.Subscribed;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.store.QueueName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members from before a restart that are expected to reconnect. Apache RocketMQ's consumers pull from their queues
+ * again within three seconds, but register only with their next heartbeat, up to 30 s later. If the member list omitted
+ * them, other members would take their queues, and new messages would be consumed twice.
+ *
+ * <p>A restored member is removed if none of its queues is accessed within a timeout. Only access from unregistered
+ * connections counts, because registered clients pull for themselves.
+ *
+ * <p>Thread-safe; costs one field read when no member is expected.
+ */
+final class RestoredMembers {
+    private static final Duration ACCESS_TIMEOUT = Duration.ofSeconds(6);
+
+    /** Apache RocketMQ's clients send a heartbeat every 30 s. */
+    private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(35);
+
+    private final Clock clock;
+
+    /** By group and client id. */
+    private final Map<String, Map<String, Away>> groups = new ConcurrentHashMap<>();
+
+    /** The subscriptions by group and topic, for the topics on which the members agree. */
+    private final Map<String, Map<String, Subscribed>> selections = new ConcurrentHashMap<>();
+
+    /** The queues that the restored members consumed. Access to other queues is not recorded. */
+    private volatile Set<GroupQueue> consumed = Set.of();
+
+    /** The accessed queues, by connection. */
+    private final Map<Long, Set<GroupQueue>> accessed = new ConcurrentHashMap<>();
+
+    private volatile boolean isExpecting;
+    private volatile long sinceNanos;
+
+    RestoredMembers(Clock clock) {
+        this.clock = clock;
+    }
+
+    private record GroupQueue(String group, QueueName queue) {}
+
+    /** Restores the members. Must be called once, before clients connect. */
+    void expect(List<Away> members) {
+        Map<String, Map<String, List<Subscription>>> wanted = new HashMap<>();
+        for (Away member : members) {
+            String group = member.membership().group();
+            groups.computeIfAbsent(group, name -> new ConcurrentHashMap<>()).put(member.clientId(), member);
+            member.membership()
+                    .subscriptions()
+                    .forEach((topic, subscription) -> wanted.computeIfAbsent(group, name -> new HashMap<>())
+                            .computeIfAbsent(topic, name -> new ArrayList<>())
+                            .add(subscription));
+        }
+        for (Away member : members) {
+            String group = member.membership().group();
+            Map<String, List<Subscription>> all = wanted.getOrDefault(group, Map.of());
+            Member.selections(member.membership()).forEach((topic, mine) -> {
+                List<Subscription> others = all.getOrDefault(topic, List.of());
+                if (others.stream().allMatch(others.get(0)::selectsAs)) {
+                    selections
+                            .computeIfAbsent(group, name -> new ConcurrentHashMap<>())
+                            .merge(topic, mine, (a, b) -> a.version() >= b.version() ? a : b);
+                }
+            });
+        }
+        consumed = members.stream()
+                .flatMap(member -> member.queues().stream()
+                        .map(queue -> new GroupQueue(member.membership().group(), queue)))
+                .collect(Collectors.toUnmodifiableSet());
+        sinceNanos = clock.monotonicNanos();
+        isExpecting = !groups.isEmpty();
+    }
+
+    /** Records a pull from a queue or an offset commit in it. */
+    void recordAccess(String group, String topic, int queueId, long connectionId) {
+        if (ids(group).isEmpty()) {
+            return;
+        }
+        GroupQueue queue = new GroupQueue(group, new QueueName(topic, queueId));
+        if (consumed.contains(queue)) {
+            accessed.computeIfAbsent(connectionId, id -> ConcurrentHashMap.newKeySet())
+                    .add(queue);
+        }
+    }
+
+    /** The number of recorded queue accesses on all connections. */
+    int recordedAccesses() {
+        return accessed.values().stream().mapToInt(Set::size).sum();
+    }
+
+    /** Forgets the accesses of a connection that has closed. */
+    void closed(long connectionId) {
+        accessed.remove(connectionId);
+    }
+
+    /** The members that are still expected. */
+    List<Away> members() {
+        return groups.values().stream()
+                .flatMap(members -> members.values().stream())
+                .toList();
+    }
+
+    /** Client ids that are expected in a group. */
+    Set<String> ids(String group) {
+        return isExpecting ? groups.getOrDefault(group, Map.of()).keySet() : Set.of();
+    }
+
+    /** Returns the subscription to a topic of a member that has sent no heartbeat yet; null if it is unknown. */
+    @Nullable
+    Subscribed subscribed(String group, String topic) {
+        return isExpecting ? selections.getOrDefault(group, Map.of()).get(topic) : null;
+    }
+
+    /** Stops expecting a member that has registered or unregistered. Returns whether it was expected. */
+    boolean settle(String group, String clientId) {
+        Map<String, Away> members = isExpecting ? groups.get(group) : null;
+        return members != null && members.remove(clientId) != null;
+    }
+
+    /**
+     * Removes the members that have timed out, and returns their groups.
+     *
+     * @param isKnown whether a connection has a registered member of a group
+     */
+    List<String> removeTimedOut(BiPredicate<String, Long> isKnown) {
+        long elapsed = clock.monotonicNanos() - sinceNanos;
+        if (!isExpecting || elapsed < ACCESS_TIMEOUT.toNanos()) {
+            return List.of();
+        }
+        boolean isExpired = elapsed >= HEARTBEAT_TIMEOUT.toNanos();
+        Set<GroupQueue> accessedByUnregistered = new HashSet<>();
+        accessed.forEach((id, queues) ->
+                queues.stream().filter(queue -> !isKnown.test(queue.group, id)).forEach(accessedByUnregistered::add));
+        List<String> changed = new ArrayList<>();
+        groups.forEach((group, members) -> {
+            if (members.values().removeIf(member -> isExpired || isAbsent(group, member, accessedByUnregistered))) {
+                changed.add(group);
+            }
+        });
+        if (isExpired) {
+            isExpecting = false;
+            groups.clear();
+            selections.clear();
+            accessed.clear();
+            consumed = Set.of();
+        }
+        return changed;
+    }
+
+    private static boolean isAbsent(String group, Away member, Set<GroupQueue> accessedByUnregistered) {
+        return !member.queues().isEmpty()
+                && member.queues().stream()
+                        .noneMatch(queue -> accessedByUnregistered.contains(new GroupQueue(group, queue)));
+    }
+}
