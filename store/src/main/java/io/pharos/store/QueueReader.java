@@ -185,14 +185,8 @@ final class QueueReader {
             int messages = maxMessages == MessageStore.NO_COUNT_LIMIT
                     ? Integer.MAX_VALUE
                     : Math.min(maxMessages, limits.memoryMessages());
-            return second.read(
-                    queue.name(),
-                    found,
-                    localMin,
-                    logStart,
-                    messages,
-                    Math.min(maxBytes, limits.memoryBytes()),
-                    filter);
+            int bytes = Math.min(maxBytes, limits.memoryBytes());
+            return second.read(queue.name(), found, localMin, logStart, messages, bytes, filter);
         }
         Found collected;
         try {
