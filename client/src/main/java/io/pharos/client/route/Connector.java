@@ -3,7 +3,7 @@ package io.pharos.client.route;
 import io.pharos.remoting.Connection;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes connections; see {@link io.pharos.remoting.RemotingClient#connect}. */
+/** Opens connections; see {@link io.pharos.remoting.RemotingClient#connect}. */
 @FunctionalInterface
 public interface Connector {
 

@@ -6,42 +6,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which name server to try next. In a round each is tried once; one that cannot be watched but answers is what remains
- * when the round found nothing better. Not thread-safe.
+ * Which name server to try next. A round tries each once. One that responds but does not support watches is the fallback
+ * if the round finds no better one. Not thread-safe.
  */
 final class NameServers {
     private final List<String> addresses;
     private final Set<String> tried = new HashSet<>();
-    private int at;
+    private int index;
     private @Nullable String unwatchable;
 
     NameServers(List<String> addresses, int first) {
         this.addresses = addresses;
-        this.at = first;
+        this.index = first;
     }
 
-    /** The one to try. */
+    /** The name server to try. */
     String current() {
-        return addresses.get(at);
+        return addresses.get(index);
     }
 
-    /** It can be watched: the next round begins with the others. */
-    void works() {
+    /** The current name server supports watches. After its failure, a new round begins with the others. */
+    void succeeded() {
         nextRound();
     }
 
     /** Makes another one the current one. */
     void moveTo(String address) {
-        at = addresses.indexOf(address);
+        index = addresses.indexOf(address);
         nextRound();
     }
 
-    /** It is not there. */
+    /** The name server is unreachable. */
     void failed(String address) {
         leave(address);
     }
 
-    /** It is there, but cannot be watched. */
+    /** The name server responds, but does not support watches. */
     void cannotBeWatched(String address) {
         if (unwatchable == null) {
             unwatchable = address;
@@ -53,7 +53,7 @@ final class NameServers {
         return tried.containsAll(addresses);
     }
 
-    /** One that answers though it cannot be watched; null when this round found none. */
+    /** A name server that responds but does not support watches; null when this round found none. */
     @Nullable
     String unwatchable() {
         return unwatchable;
@@ -66,10 +66,10 @@ final class NameServers {
 
     private void leave(String address) {
         tried.add(address);
-        int next = (at + 1) % addresses.size();
-        while (tried.contains(addresses.get(next)) && next != at) {
+        int next = (index + 1) % addresses.size();
+        while (tried.contains(addresses.get(next)) && next != index) {
             next = (next + 1) % addresses.size();
         }
-        at = next == at ? (at + 1) % addresses.size() : next;
+        index = next == index ? (index + 1) % addresses.size() : next;
     }
 }

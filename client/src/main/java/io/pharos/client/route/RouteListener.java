@@ -3,13 +3,13 @@ package io.pharos.client.route;
 import io.pharos.protocol.route.TopicRoute;
 import org.jspecify.annotations.Nullable;
 
-/** Hears what the routes of watched topics are. */
+/** Receives the routes of watched topics. */
 @FunctionalInterface
 public interface RouteListener {
 
     /**
-     * The first state of a topic, or another one than the last that was told. One call at a time, in order; it may be on an
-     * event loop and must not block.
+     * Receives the first route of a topic, and then each route that differs from the last. Calls come one at a time, in
+     * order. They may run on an event loop and must not block.
      *
      * @param route null when no broker has the topic
      */

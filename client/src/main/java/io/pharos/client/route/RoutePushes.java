@@ -10,13 +10,13 @@ import io.pharos.remoting.RequestTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from a client's connections to its {@link RouteWatcher}: made first, entered in the {@link
- * io.pharos.remoting.RemotingClient}'s table and listeners, then given to the watcher. Thread-safe.
+ * Passes pushed routes and close events from a client's connections to its {@link RouteWatcher}. Create it first, add it to
+ * the {@link io.pharos.remoting.RemotingClient}'s request table and listeners, and then give it to the watcher. Thread-safe.
  */
 public final class RoutePushes implements ConnectionListener {
     private volatile @Nullable RouteWatcher watcher;
 
-    /** Enters the requests that name servers send. */
+    /** Registers the handlers of the requests that name servers send. */
     public RequestTable.Builder enterInto(RequestTable.Builder table) {
         return table.onEventLoop(RouteChanged.SPEC, Handler.answering((change, exchange) -> {
             RouteWatcher receiver = watcher;

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the routes of topics and tells a listener of each change: at once where a name server can be watched, by polling
- * where none can. Uses one name server at a time, goes to the next when it is lost, and says there what it knows, so that
- * only what differs comes.
+ * Tracks the routes of topics and notifies a listener of each change. A name server that supports watches pushes changes at
+ * once; if none does, the watcher polls. It uses one name server at a time and moves to the next when that one fails. It
+ * sends the revisions that it has, so that it receives only routes that differ.
  *
  * <pre>{@code
  * RoutePushes pushes = new RoutePushes();
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * watcher.watch("Orders");
  * }</pre>
  *
- * <p>Thread-safe. Nothing blocks; the first state of a topic comes to the listener like every other.
+ * <p>Thread-safe. Nothing blocks; the listener receives the first state of a topic like any later one.
  */
 public final class RouteWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RouteWatcher.class);
@@ -58,19 +58,19 @@ public final class RouteWatcher implements AutoCloseable {
     private final Scheduler scheduler;
     private final RandomGenerator random;
     private final NameServers servers;
-    private final RouteBook book;
+    private final WatchedRoutes routes;
     private @Nullable Session session;
     private boolean started;
     private boolean closed;
     private volatile @Nullable String lastFailure;
 
     /**
-     * Creates a watcher of no topics, which connects when the first one is added.
+     * Creates a watcher, which connects when its first topic is added.
      *
-     * @param connector to the name servers
-     * @param pushes entered in the table and the listeners of what makes the connections
-     * @param listener hears of the topics
-     * @param scheduler of polls, signs of life and new attempts
+     * @param connector opens connections to the name servers
+     * @param pushes must be in the request table and among the listeners of the connector's client
+     * @param listener receives the routes
+     * @param scheduler runs polls, keep-alive requests and reconnections
      * @param random spreads attempts over time and name servers
      */
     public RouteWatcher(
@@ -86,7 +86,7 @@ public final class RouteWatcher implements AutoCloseable {
         this.random = random;
         this.servers = new NameServers(
                 settings.nameServers(), random.nextInt(settings.nameServers().size()));
-        this.book = new RouteBook(listener);
+        this.routes = new WatchedRoutes(listener);
         pushes.deliverTo(this);
     }
 
@@ -95,7 +95,7 @@ public final class RouteWatcher implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the watcher is closed");
         }
-        if (!book.add(topic)) {
+        if (!routes.add(topic)) {
             return;
         }
         if (!started) {
@@ -106,9 +106,9 @@ public final class RouteWatcher implements AutoCloseable {
         }
     }
 
-    /** No longer watches a topic; when this returns, the listener hears nothing more of it. */
+    /** Stops watching a topic. The listener is not called for it after this returns. */
     public synchronized void unwatch(String topic) {
-        if (book.remove(topic) && session != null) {
+        if (routes.remove(topic) && session != null) {
             session.remove(topic);
         }
     }
@@ -140,7 +140,7 @@ public final class RouteWatcher implements AutoCloseable {
         return Optional.ofNullable(lastFailure);
     }
 
-    /** Watches nothing any more. The connections are whose they were. */
+    /** Stops all watches. The connections stay open, because they belong to the connector's client. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -150,16 +150,16 @@ public final class RouteWatcher implements AutoCloseable {
         }
     }
 
-    /** A name server said what has changed. */
+    /** Applies the changes that a name server has pushed. */
     synchronized void pushed(Connection connection, RouteChanged change) {
         Session current = session;
-        if (current == null || !current.isOver(connection)) {
+        if (current == null || !current.uses(connection)) {
             return;
         }
         try {
-            RouteStates.decode(change.body()).forEach(book::apply);
+            RouteStates.decode(change.body()).forEach(routes::apply);
         } catch (RequestFailed unreadable) {
-            // What it said is lost: on a new connection it says it again.
+            // The name server sends the lost change again on a new connection.
             connection.close();
             current.lost(unreadable.remark());
         }
@@ -167,7 +167,7 @@ public final class RouteWatcher implements AutoCloseable {
 
     synchronized void connectionClosed(Connection connection) {
         Session current = session;
-        if (current != null && current.isOver(connection)) {
+        if (current != null && current.uses(connection)) {
             current.lost("connection closed");
         }
     }
@@ -178,8 +178,8 @@ public final class RouteWatcher implements AutoCloseable {
         next.open();
     }
 
-    /** Goes on after the current session, which has ended: at the next name server, or where it can at least poll. */
-    private void goOn(boolean crowd) {
+    /** Starts the next session: a watch on the next name server, or polling once all have been tried. */
+    private void nextSession(boolean withJitter) {
         session = null;
         String unwatchable = servers.unwatchable();
         if (servers.roundIsOver()) {
@@ -189,7 +189,7 @@ public final class RouteWatcher implements AutoCloseable {
             } else {
                 begin(unwatchable, true);
             }
-        } else if (crowd) {
+        } else if (withJitter) {
             beginLater(jitter());
         } else {
             begin(servers.current(), false);
@@ -210,13 +210,13 @@ public final class RouteWatcher implements AutoCloseable {
         return Duration.ofNanos((long) (settings.reconnectDelay().toNanos() * random.nextDouble()));
     }
 
-    /** One name server, from connecting to its loss. All methods hold the watcher's lock. */
+    /** The use of one name server, from connecting until it fails. All methods hold the watcher's lock. */
     private final class Session {
         private final String address;
         private final boolean polls;
         private @Nullable Connection connection;
         private Scheduler.@Nullable Cancellation timer;
-        private boolean asked;
+        private boolean watchRequested;
         private boolean watching;
         private boolean probing;
         /** Other name servers that have yet to say whether they have a quorum. */
@@ -231,10 +231,10 @@ public final class RouteWatcher implements AutoCloseable {
 
         void open() {
             CompletableFuture<Connection> unused =
-                    connector.connect(address).whenComplete((made, failure) -> locked(() -> opened(made, failure)));
+                    connector.connect(address).whenComplete((opened, failure) -> locked(() -> opened(opened, failure)));
         }
 
-        boolean isOver(Connection other) {
+        boolean uses(Connection other) {
             return other.equals(connection);
         }
 
@@ -243,30 +243,30 @@ public final class RouteWatcher implements AutoCloseable {
                 if (polls) {
                     poll(List.of(topic).iterator(), () -> {});
                 } else {
-                    ask(List.of(topic));
+                    requestWatch(List.of(topic));
                 }
             }
         }
 
         void remove(String topic) {
-            if (asked) {
-                forget(ByteBuffer.wrap(book.list(List.of(topic)).encode()));
+            if (watchRequested) {
+                sendUnwatch(ByteBuffer.wrap(routes.list(List.of(topic)).encode()));
             }
         }
 
         void probe() {
-            Connection over = connection;
-            if (over == null || !watching || probing) {
+            Connection open = connection;
+            if (open == null || !watching || probing) {
                 return;
             }
             probing = true;
-            CompletableFuture<Command> unused = over.call(
+            CompletableFuture<Command> unused = open.call(
                             settings.outgoing(WatchRoutes.of(new WatchList(Map.of()))), PROBE_TIMEOUT)
                     .whenComplete((response, failure) -> locked(() -> {
                         probing = false;
                         if (response == null) {
-                            over.close();
-                            lostUnlessGone(String.valueOf(failure));
+                            open.close();
+                            lostIfCurrent(String.valueOf(failure));
                             RouteWatcher.this.probe();
                         } else {
                             checkQuorum(response);
@@ -302,69 +302,69 @@ public final class RouteWatcher implements AutoCloseable {
             }
         }
 
-        void lost(String why) {
-            LOG.info("name server lost address=[{}] reason=[{}]", address, Quoted.bounded(why));
-            lastFailure = Quoted.bounded(why);
+        void lost(String reason) {
+            LOG.info("name server lost address=[{}] reason=[{}]", address, Quoted.bounded(reason));
+            lastFailure = Quoted.bounded(reason);
             servers.failed(address);
             end();
-            // What ended this connection may have ended those of others too.
-            goOn(true);
+            // Other clients may have lost their connections at the same moment.
+            nextSession(true);
         }
 
         void end() {
             if (timer != null) {
                 timer.cancel();
             }
-            if (asked) {
-                forget(Command.NO_BODY);
+            if (watchRequested) {
+                sendUnwatch(Command.NO_BODY);
             }
         }
 
-        private void opened(@Nullable Connection made, @Nullable Throwable failure) {
-            if (made == null || !made.isOpen()) {
+        private void opened(@Nullable Connection opened, @Nullable Throwable failure) {
+            if (opened == null || !opened.isOpen()) {
                 lost(failure == null ? "connection closed" : String.valueOf(failure.getMessage()));
                 return;
             }
-            connection = made;
+            connection = opened;
             if (polls) {
                 pollAll();
             } else {
-                ask(book.topics());
+                requestWatch(routes.topics());
             }
         }
 
-        /** Watches topics, in pieces so that no request is very long. */
-        private void ask(List<String> topics) {
-            asked = true;
+        /** Watches topics, in chunks that bound the size of a request. */
+        private void requestWatch(List<String> topics) {
+            watchRequested = true;
             for (int from = 0; from == 0 || from < topics.size(); from += TOPICS_PER_REQUEST) {
-                List<String> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST));
-                call(WatchRoutes.of(book.list(some)), this::answered);
+                List<String> chunk = topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST));
+                call(WatchRoutes.of(routes.list(chunk)), this::onWatchResponse);
             }
         }
 
-        private void answered(Command answer) {
-            switch (answer.code()) {
+        private void onWatchResponse(Command response) {
+            switch (response.code()) {
                 case ResponseCode.SUCCESS -> {
-                    RouteStates.decode(answer.body()).forEach(book::apply);
+                    RouteStates.decode(response.body()).forEach(routes::apply);
                     if (!watching) {
                         watching = true;
-                        servers.works();
+                        servers.succeeded();
                         keepAlive();
                     }
-                    checkQuorum(answer);
+                    checkQuorum(response);
                 }
                 case ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.GO_AWAY ->
-                    lost("code " + answer.code());
+                    lost("code " + response.code());
                 default -> {
                     LOG.info(
                             "routes cannot be watched address=[{}] code=[{}] reason=[{}]",
                             address,
-                            answer.code(),
-                            Quoted.bounded(String.valueOf(answer.remark())));
-                    asked = answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+                            response.code(),
+                            Quoted.bounded(String.valueOf(response.remark())));
+                    watchRequested = response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
                     servers.cannotBeWatched(address);
                     end();
-                    goOn(false);
+                    nextSession(false);
                 }
             }
         }
@@ -372,18 +372,18 @@ public final class RouteWatcher implements AutoCloseable {
         private void keepAlive() {
             timer = scheduler.schedule(
                     settings.keepAlive(),
-                    () -> locked(() -> call(WatchRoutes.of(new WatchList(Map.of())), answer -> {
-                        if (answer.code() == ResponseCode.SUCCESS) {
+                    () -> locked(() -> call(WatchRoutes.of(new WatchList(Map.of())), response -> {
+                        if (response.code() == ResponseCode.SUCCESS) {
                             keepAlive();
-                            checkQuorum(answer);
+                            checkQuorum(response);
                         } else {
-                            lost("code " + answer.code());
+                            lost("code " + response.code());
                         }
                     })));
         }
 
         private void pollAll() {
-            poll(book.topics().iterator(), () -> {
+            poll(routes.topics().iterator(), () -> {
                 timer = scheduler.schedule(settings.pollInterval(), () -> locked(this::nextRound));
             });
         }
@@ -397,21 +397,21 @@ public final class RouteWatcher implements AutoCloseable {
             }
         }
 
-        /** Asks about one topic after the other. */
+        /** Queries the topics one at a time. */
         private void poll(Iterator<String> topics, Runnable then) {
             if (!topics.hasNext()) {
                 then.run();
                 return;
             }
             String topic = topics.next();
-            call(new GetRouteInfo(topic, true, false, null, book.revision(topic)), answer -> {
-                String revision = GetRouteInfo.Answer.from(answer.ext()).revision();
-                switch (answer.code()) {
-                    case ResponseCode.SUCCESS -> book.apply(topic, revision, RouteCodec.decode(answer.body()));
-                    case ResponseCode.TOPIC_NOT_EXIST -> book.apply(topic, revision, null);
+            call(new GetRouteInfo(topic, true, false, null, routes.revision(topic)), response -> {
+                String revision = GetRouteInfo.Answer.from(response.ext()).revision();
+                switch (response.code()) {
+                    case ResponseCode.SUCCESS -> routes.apply(topic, revision, RouteCodec.decode(response.body()));
+                    case ResponseCode.TOPIC_NOT_EXIST -> routes.apply(topic, revision, null);
                     case ExtensionCodes.ROUTE_UNCHANGED -> LOG.trace("unchanged topic=[{}]", topic);
                     default -> {
-                        lost("code " + answer.code() + " " + answer.remark());
+                        lost("code " + response.code() + " " + response.remark());
                         return;
                     }
                 }
@@ -419,41 +419,41 @@ public final class RouteWatcher implements AutoCloseable {
             });
         }
 
-        private void forget(ByteBuffer topics) {
+        private void sendUnwatch(ByteBuffer topics) {
             if (connection != null && connection.isOpen()) {
                 CompletableFuture<Command> unused = connection
                         .call(settings.outgoing(new UnwatchRoutes(topics)), settings.callTimeout())
-                        .whenComplete((answer, failure) -> LOG.debug("unwatched address=[{}]", address, failure));
+                        .whenComplete((response, failure) -> LOG.debug("unwatched address=[{}]", address, failure));
             }
         }
 
-        /** Calls over the connection; whatever goes wrong is the loss of the name server. */
+        /** Sends a request. Any failure counts as the loss of the name server. */
         private void call(Request request, Consumer<Command> then) {
-            Connection over = Objects.requireNonNull(connection, "connection");
-            CompletableFuture<Command> unused = over.call(settings.outgoing(request), settings.callTimeout())
-                    .whenComplete((answer, failure) -> locked(() -> {
-                        if (answer == null) {
-                            over.close();
-                            lostUnlessGone(String.valueOf(failure));
+            Connection open = Objects.requireNonNull(connection, "connection");
+            CompletableFuture<Command> unused = open.call(settings.outgoing(request), settings.callTimeout())
+                    .whenComplete((response, failure) -> locked(() -> {
+                        if (response == null) {
+                            open.close();
+                            lostIfCurrent(String.valueOf(failure));
                             return;
                         }
                         try {
-                            then.accept(answer);
+                            then.accept(response);
                         } catch (RequestFailed unreadable) {
-                            over.close();
-                            lostUnlessGone(unreadable.remark());
+                            open.close();
+                            lostIfCurrent(unreadable.remark());
                         }
                     }));
         }
 
-        private void lostUnlessGone(String why) {
-            // The close may have been heard of meanwhile.
+        private void lostIfCurrent(String reason) {
+            // The close event may have ended the session already.
             if (session == this) {
-                lost(why);
+                lost(reason);
             }
         }
 
-        /** Runs something under the lock, unless the session is over by then. */
+        /** Runs an action under the lock, unless the session has ended. */
         private void locked(Runnable action) {
             synchronized (RouteWatcher.this) {
                 if (session == this) {

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * Settings of a {@link RouteWatcher}. Immutable.
  *
  * @param nameServers {@code host:port} of each, one or more
- * @param callTimeout for one answer; positive
- * @param keepAlive how often a quiet connection is used, so that either side notices its end; below the name server's
+ * @param callTimeout the timeout of one request; positive
+ * @param keepAlive the interval of requests on an idle connection, by which both sides detect its failure; below the name server's
  *     idle time (120 s)
- * @param pollInterval between two rounds of questions where routes cannot be watched; positive
- * @param roundsToRetry rounds after which it is tried again whether routes can be watched; 1 or more
- * @param reconnectDelay what a new connection waits at most, at random, so that not all clients come at once; zero or
- *     more. When no name server could be reached, each attempt waits so long more
- * @param credential that requests are signed with; null for none
+ * @param pollInterval between two rounds of queries if no name server supports watches; positive
+ * @param roundsToRetry the rounds of polling after which a watch is tried again; 1 or more
+ * @param reconnectDelay the maximum random delay before a reconnection, which spreads the clients; zero or more. If no
+ *     name server was reachable, the whole delay is added
+ * @param credential signs the requests; null for unsigned requests
  */
 public record WatcherSettings(
         List<String> nameServers,
@@ -48,13 +48,13 @@ public record WatcherSettings(
                 null);
     }
 
-    /** The same, signing what is asked. */
+    /** The same settings with this credential. */
     public WatcherSettings signedWith(Credential signer) {
         return new WatcherSettings(
                 nameServers, callTimeout, keepAlive, pollInterval, roundsToRetry, reconnectDelay, signer);
     }
 
-    /** A request as it goes out. */
+    /** The request, signed if there is a credential. */
     Request outgoing(Request request) {
         return credential == null ? request : new SignedRequest(request, credential);
     }

@@ -1,4 +1,4 @@
-/** Routes of topics as a client knows them. */
+/** Watches or polls the routes of topics. */
 @NullMarked
 package io.pharos.client.route;
 

@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A name server without a socket, as {@code docs/protocol-extensions.md} describes one. Not thread-safe. */
 final class FakeServer {
-    /** How it answers. */
-    enum Mood {
+    /** How it responds. */
+    enum Mode {
         WATCHABLE,
-        STOCK,
+        APACHE,
         FULL,
         BUSY,
         SILENT,
@@ -51,7 +51,7 @@ final class FakeServer {
     }
 
     final List<String> requests = new ArrayList<>();
-    Mood mood = Mood.WATCHABLE;
+    Mode mode = Mode.WATCHABLE;
     boolean noQuorum;
     private final String run;
     private final Scheduler scheduler;
@@ -81,12 +81,12 @@ final class FakeServer {
                 null);
     }
 
-    /** Changes a route without telling anybody. */
+    /** Changes a route without notifying watchers. */
     void set(String topic, @Nullable String broker) {
         values.put(topic, new Value(++number, broker));
     }
 
-    /** Changes a route and tells who watches it. */
+    /** Changes a route and notifies its watchers. */
     void change(String topic, @Nullable String broker) {
         set(topic, broker);
         for (FakeConnection connection : List.copyOf(connections)) {
@@ -96,7 +96,7 @@ final class FakeServer {
         }
     }
 
-    /** Sends a body to all. */
+    /** Pushes a body on all connections. */
     void push(byte[] body) {
         List.copyOf(connections).forEach(connection -> connection.push(body));
     }
@@ -117,15 +117,15 @@ final class FakeServer {
         return connections.size();
     }
 
-    /** What was asked since the last time. */
-    List<String> asked() {
-        List<String> asked = List.copyOf(requests);
+    /** The requests received since the last call. */
+    List<String> takeRequests() {
+        List<String> taken = List.copyOf(requests);
         requests.clear();
-        return asked;
+        return taken;
     }
 
     CompletableFuture<Connection> connect() {
-        if (mood == Mood.DOWN) {
+        if (mode == Mode.DOWN) {
             requests.add("connect");
             return CompletableFuture.failedFuture(new IOException("refused"));
         }
@@ -139,11 +139,11 @@ final class FakeServer {
             requests.add("105 " + question.topic() + (question.revision() == null ? "" : " " + question.revision()));
             return route(question.topic(), question.revision());
         }
-        if (mood == Mood.STOCK) {
+        if (mode == Mode.APACHE) {
             requests.add(request.spec().name());
             return Reply.failed(3, " request type " + request.spec().code() + " not supported");
         }
-        if (mood == Mood.BUSY) {
+        if (mode == Mode.BUSY) {
             return Reply.failed(2, "busy");
         }
         if (request instanceof UnwatchRoutes unwatch) {
@@ -157,7 +157,7 @@ final class FakeServer {
         }
         Map<String, Optional<String>> topics =
                 list(((WatchRoutes) request).body()).topics();
-        if (mood == Mood.FULL && !topics.isEmpty()) {
+        if (mode == Mode.FULL && !topics.isEmpty()) {
             requests.add("watch refused");
             return Reply.failed(1, "WATCH_ROUTES refused: too many");
         }
@@ -175,15 +175,15 @@ final class FakeServer {
     private Reply route(String topic, @Nullable String held) {
         Value value = valueOf(topic);
         String revision = run + "-" + value.number;
-        boolean stock = mood == Mood.STOCK;
-        if (!stock && revision.equals(held)) {
+        boolean apache = mode == Mode.APACHE;
+        if (!apache && revision.equals(held)) {
             return new Reply(
                     ExtensionCodes.ROUTE_UNCHANGED, null, new GetRouteInfo.Answer(revision).toExt(), Command.NO_BODY);
         }
         return new Reply(
                 value.broker == null ? 17 : 0,
                 null,
-                new GetRouteInfo.Answer(stock ? null : revision).toExt(),
+                new GetRouteInfo.Answer(apache ? null : revision).toExt(),
                 encoded(value));
     }
 
@@ -254,7 +254,7 @@ final class FakeServer {
             if (!open) {
                 return CompletableFuture.failedFuture(new IOException("closed"));
             }
-            if (mood == Mood.SILENT) {
+            if (mode == Mode.SILENT) {
                 CompletableFuture<Command> never = new CompletableFuture<>();
                 scheduler.schedule(timeout, () -> never.completeExceptionally(new TimeoutException("no answer")));
                 return never;

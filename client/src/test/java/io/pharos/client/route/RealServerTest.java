@@ -41,10 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The watcher against name servers behind real sockets. */
 class RealServerTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final EventLoop timer = new EventLoop("watcher-timer");
-    private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> reported = new LinkedBlockingQueue<>();
     private final List<NameServer> servers = new ArrayList<>();
     private final List<RouteWatcher> watchers = new ArrayList<>();
     private final RoutePushes pushes = new RoutePushes();
@@ -79,7 +79,7 @@ class RealServerTest {
     }
 
     @Test
-    void changesAreHeardThroughLossesOfServers() throws Exception {
+    void reportsChangesAcrossServerFailures() throws Exception {
         NameServer first = start("first", 0);
         NameServer second = start("second", TestPorts.reserve());
         RouteWatcher watcher = watcher(first, second);
@@ -100,7 +100,7 @@ class RealServerTest {
     }
 
     @Test
-    void theEndOfABrokerIsHeardAndSoIsItsReturn() throws Exception {
+    void reportsABrokersDepartureAndReturn() throws Exception {
         NameServer server = start("one", 0);
         RouteWatcher watcher = watcher(server);
         register(server, 4);
@@ -114,7 +114,7 @@ class RealServerTest {
     }
 
     @Test
-    void aServerThatAsksForSignaturesIsWatchedWithThem() throws Exception {
+    void signsWatchRequests() throws Exception {
         Path file = Files.writeString(
                 folder.resolve("credentials.json"),
                 "{\"credentials\": [{\"accessKey\": \"app\", \"secretKey\": \"hush\"}]}");
@@ -129,7 +129,7 @@ class RealServerTest {
     }
 
     @Test
-    void whatIsRefusedIsPolled() throws Exception {
+    void pollsIfTheWatchIsRefused() throws Exception {
         NameServer server = start("small", 0, "watchMaxTopicsPerConnection", "1");
         RouteWatcher watcher = watcher(server);
         watcher.watch("orders");
@@ -137,7 +137,7 @@ class RealServerTest {
         watcher.watch("bills");
         assertThat(next()).isEqualTo("bills absent");
         register(server, 4);
-        await().atMost(PATIENCE).until(() -> heard.contains("orders 4"));
+        await().atMost(TIMEOUT).until(() -> reported.contains("orders 4"));
     }
 
     private NameServer start(String name, int port, String... settings) throws Exception {
@@ -175,20 +175,20 @@ class RealServerTest {
     }
 
     private void changed(String topic, @Nullable TopicRoute route) {
-        heard.add(
+        reported.add(
                 topic + " " + (route == null ? "absent" : route.queues().get(0).readQueues()));
     }
 
     private String next() throws Exception {
-        return Objects.requireNonNull(heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS), "nothing was heard");
+        return Objects.requireNonNull(reported.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "no route was reported");
     }
 
     private String nextOtherThan(String... others) throws Exception {
-        String news = next();
-        while (List.of(others).contains(news)) {
-            news = next();
+        String changes = next();
+        while (List.of(others).contains(changes)) {
+            changes = next();
         }
-        return news;
+        return changes;
     }
 
     private void register(NameServer server, int queues) throws Exception {
@@ -201,8 +201,8 @@ class RealServerTest {
         assertThat(broker.call(
                                 server.address(),
                                 new RegisterBroker("a", "a:1", "c", "a:2", 0, null, null, false, 0, null, body),
-                                PATIENCE)
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                                TIMEOUT)
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .code())
                 .isZero();
     }

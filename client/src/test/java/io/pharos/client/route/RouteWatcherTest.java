@@ -29,7 +29,7 @@ class RouteWatcherTest {
     private final Map<String, FakeServer> servers = new LinkedHashMap<>();
     private final FakeServer first = server("first");
     private final FakeServer second = server("second");
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
 
     private FakeServer server(String name) {
         FakeServer server = new FakeServer(name, scheduler, pushes);
@@ -53,41 +53,41 @@ class RouteWatcherTest {
     }
 
     private void changed(String topic, @Nullable TopicRoute route) {
-        heard.add(topic + " "
+        reported.add(topic + " "
                 + (route == null
                         ? "absent"
                         : route.brokers().stream().map(BrokerData::brokerName).collect(Collectors.joining(","))));
     }
 
-    private List<String> news() {
-        List<String> news = List.copyOf(heard);
-        heard.clear();
-        return news;
+    private List<String> changes() {
+        List<String> changes = List.copyOf(reported);
+        reported.clear();
+        return changes;
     }
 
     @Test
-    void theFirstStateAndEachChangeAreHeard() {
+    void reportsTheFirstStateAndEachChange() {
         first.set("orders", "a");
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
-        assertThat(news()).containsExactly("orders a");
+        assertThat(changes()).containsExactly("orders a");
         watcher.watch("bills");
         watcher.watch("orders");
-        assertThat(news()).containsExactly("bills absent");
+        assertThat(changes()).containsExactly("bills absent");
 
         first.change("bills", "b");
         first.change("orders", null);
-        assertThat(news()).containsExactly("bills b", "orders absent");
+        assertThat(changes()).containsExactly("bills b", "orders absent");
         first.change("orders", null);
-        assertThat(news()).isEmpty();
+        assertThat(changes()).isEmpty();
     }
 
     @Test
-    void whatIsNoLongerWatchedIsNotHeard() {
+    void reportsNothingAfterUnwatch() {
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
         watcher.watch("bills");
-        news();
+        changes();
 
         watcher.unwatch("orders");
         watcher.unwatch("orders");
@@ -95,8 +95,8 @@ class RouteWatcherTest {
         first.push(first.stateAt(9, "orders", "a"));
         first.change("bills", "a");
 
-        assertThat(news()).containsExactly("bills a");
-        assertThat(first.asked()).filteredOn("unwatch"::equals).hasSize(1);
+        assertThat(changes()).containsExactly("bills a");
+        assertThat(first.takeRequests()).filteredOn("unwatch"::equals).hasSize(1);
     }
 
     @Test
@@ -108,11 +108,11 @@ class RouteWatcherTest {
         first.push(first.stateAt(5, "orders", "again"));
         first.push(first.stateAt(6, "orders", "six"));
 
-        assertThat(news()).containsExactly("orders absent", "orders five", "orders six");
+        assertThat(changes()).containsExactly("orders absent", "orders five", "orders six");
     }
 
     @Test
-    void afterALossTheNextServerIsToldWhatIsKnown() {
+    void sendsTheKnownRevisionsToTheNextServer() {
         first.set("orders", "a");
         first.set("bills", "a");
         second.set("orders", "a");
@@ -120,55 +120,55 @@ class RouteWatcherTest {
         RouteWatcher watcher = watcher(first, second);
         watcher.watch("orders");
         watcher.watch("bills");
-        news();
+        changes();
 
         first.breakConnections();
         scheduler.advance(LONGEST_RECONNECT);
 
-        assertThat(second.asked()).containsExactly("watch {bills=Optional[first-2], orders=Optional[first-1]}");
-        assertThat(news()).containsExactly("bills b");
+        assertThat(second.takeRequests()).containsExactly("watch {bills=Optional[first-2], orders=Optional[first-1]}");
+        assertThat(changes()).containsExactly("bills b");
         second.change("orders", "c");
-        assertThat(news()).containsExactly("orders c");
+        assertThat(changes()).containsExactly("orders c");
     }
 
     @Test
-    void theSameServerSaysOnlyWhatHasChanged() {
+    void reconnectionTransfersOnlyChangedRoutes() {
         first.set("orders", "a");
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
-        first.asked();
+        first.takeRequests();
         first.breakConnections();
         scheduler.advance(LONGEST_RECONNECT);
 
-        assertThat(first.asked()).containsExactly("watch {orders=Optional[first-1]}");
-        assertThat(news()).containsExactly("orders a");
+        assertThat(first.takeRequests()).containsExactly("watch {orders=Optional[first-1]}");
+        assertThat(changes()).containsExactly("orders a");
         first.change("orders", "b");
-        assertThat(news()).containsExactly("orders b");
+        assertThat(changes()).containsExactly("orders b");
     }
 
     @Test
-    void topicsThatAreAddedWhileNothingIsConnectedAreWatchedThen() {
+    void topicsAddedWhileDisconnectedAreWatchedAfterConnecting() {
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
         first.breakConnections();
         watcher.watch("bills");
-        assertThat(news()).containsExactly("orders absent");
+        assertThat(changes()).containsExactly("orders absent");
         scheduler.advance(LONGEST_RECONNECT);
-        assertThat(news()).containsExactly("bills absent");
+        assertThat(changes()).containsExactly("bills absent");
     }
 
     @Test
-    void aServerThatFallsSilentIsLeft() {
+    void leavesAnUnresponsiveServer() {
         RouteWatcher watcher = watcher(first, second);
         watcher.watch("orders");
         scheduler.advance(Duration.ofSeconds(60));
-        assertThat(first.asked()).containsExactly("watch {orders=Optional.empty}", "watch {}", "watch {}", "watch {}");
-        first.mood = FakeServer.Mood.SILENT;
+        assertThat(first.takeRequests()).containsExactly("watch {orders=Optional.empty}", "watch {}", "watch {}", "watch {}");
+        first.mode = FakeServer.Mode.SILENT;
         second.set("orders", "b");
         scheduler.advance(Duration.ofSeconds(20 + 3).plus(LONGEST_RECONNECT));
 
         assertThat(first.connections()).isZero();
-        assertThat(news()).containsExactly("orders absent", "orders b");
+        assertThat(changes()).containsExactly("orders absent", "orders b");
     }
 
     @Test
@@ -180,16 +180,16 @@ class RouteWatcherTest {
         first.noQuorum = true;
         second.noQuorum = true;
         watcher.probe();
-        second.mood = FakeServer.Mood.DOWN;
+        second.mode = FakeServer.Mode.DOWN;
         watcher.probe();
         first.change("orders", "still watched");
-        assertThat(news()).containsExactly("orders old", "orders still watched");
+        assertThat(changes()).containsExactly("orders old", "orders still watched");
 
-        second.mood = FakeServer.Mood.WATCHABLE;
+        second.mode = FakeServer.Mode.WATCHABLE;
         second.noQuorum = false;
         watcher.probe();
         first.change("orders", "ignored");
-        assertThat(news()).containsExactly("orders new");
+        assertThat(changes()).containsExactly("orders new");
     }
 
     @Test
@@ -200,138 +200,138 @@ class RouteWatcherTest {
 
         watcher(first, second).watch("orders");
 
-        assertThat(news()).endsWith("orders new");
+        assertThat(changes()).endsWith("orders new");
     }
 
     @Test
-    void aServerThatIsBusyOrDownIsPassedOver() {
-        first.mood = FakeServer.Mood.BUSY;
+    void skipsAServerThatIsBusyOrDown() {
+        first.mode = FakeServer.Mode.BUSY;
         RouteWatcher watcher = watcher(first, second);
         watcher.watch("orders");
         scheduler.advance(LONGEST_RECONNECT);
-        assertThat(news()).containsExactly("orders absent");
+        assertThat(changes()).containsExactly("orders absent");
 
-        first.mood = FakeServer.Mood.DOWN;
+        first.mode = FakeServer.Mode.DOWN;
         second.breakConnections();
         second.set("orders", "b");
         scheduler.advance(LONGEST_RECONNECT.multipliedBy(2));
-        assertThat(first.asked()).containsExactly("connect");
+        assertThat(first.takeRequests()).containsExactly("connect");
         scheduler.advance(LONGEST_RECONNECT);
-        assertThat(news()).containsExactly("orders b");
+        assertThat(changes()).containsExactly("orders b");
     }
 
     @Test
-    void whileNoServerIsThereItIsTriedAgainAndAgainButNotTooOften() {
-        first.mood = FakeServer.Mood.DOWN;
+    void retriesAtALimitedRateWhileAllServersAreDown() {
+        first.mode = FakeServer.Mode.DOWN;
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
         scheduler.advance(Duration.ofSeconds(60));
-        assertThat(first.asked()).hasSizeBetween(30, 61);
+        assertThat(first.takeRequests()).hasSizeBetween(30, 61);
 
-        first.mood = FakeServer.Mood.WATCHABLE;
+        first.mode = FakeServer.Mode.WATCHABLE;
         scheduler.advance(LONGEST_RECONNECT);
-        assertThat(news()).containsExactly("orders absent");
+        assertThat(changes()).containsExactly("orders absent");
     }
 
     @Test
-    void aStockServerIsPolled() {
-        first.mood = FakeServer.Mood.STOCK;
+    void pollsAnApacheServer() {
+        first.mode = FakeServer.Mode.APACHE;
         first.set("orders", "a");
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
-        assertThat(news()).containsExactly("orders a");
+        assertThat(changes()).containsExactly("orders a");
         watcher.watch("bills");
-        assertThat(news()).containsExactly("bills absent");
-        assertThat(first.asked()).containsExactly("WATCH_ROUTES", "105 orders", "105 bills");
+        assertThat(changes()).containsExactly("bills absent");
+        assertThat(first.takeRequests()).containsExactly("WATCH_ROUTES", "105 orders", "105 bills");
 
         first.set("orders", "b");
         scheduler.advance(Duration.ofSeconds(29));
-        assertThat(news()).isEmpty();
+        assertThat(changes()).isEmpty();
         scheduler.advance(Duration.ofSeconds(1));
-        assertThat(news()).containsExactly("orders b");
+        assertThat(changes()).containsExactly("orders b");
         watcher.unwatch("orders");
         scheduler.advance(Duration.ofSeconds(30));
-        assertThat(first.asked()).containsExactly("105 orders", "105 bills", "105 bills");
+        assertThat(first.takeRequests()).containsExactly("105 orders", "105 bills", "105 bills");
     }
 
     @Test
-    void aServerThatCanBeWatchedIsPreferredToAStockOne() {
-        first.mood = FakeServer.Mood.STOCK;
+    void prefersAServerWithWatchesToAnApacheOne() {
+        first.mode = FakeServer.Mode.APACHE;
         second.set("orders", "b");
         RouteWatcher watcher = watcher(first, second);
         watcher.watch("orders");
-        assertThat(news()).containsExactly("orders b");
-        assertThat(first.asked()).containsExactly("WATCH_ROUTES");
+        assertThat(changes()).containsExactly("orders b");
+        assertThat(first.takeRequests()).containsExactly("WATCH_ROUTES");
 
-        second.mood = FakeServer.Mood.DOWN;
+        second.mode = FakeServer.Mode.DOWN;
         first.set("orders", "a");
         second.breakConnections();
         scheduler.advance(LONGEST_RECONNECT);
-        assertThat(news()).containsExactly("orders a");
+        assertThat(changes()).containsExactly("orders a");
     }
 
     @Test
-    void whereItIsPolledItIsTriedAgainWhetherItCanBeWatched() {
-        first.mood = FakeServer.Mood.STOCK;
+    void triesAWatchAgainWhilePolling() {
+        first.mode = FakeServer.Mode.APACHE;
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
-        first.mood = FakeServer.Mood.WATCHABLE;
+        first.mode = FakeServer.Mode.WATCHABLE;
         scheduler.advance(Duration.ofMinutes(5));
         first.change("orders", "a");
-        assertThat(news()).containsExactly("orders absent", "orders a");
+        assertThat(changes()).containsExactly("orders absent", "orders a");
     }
 
     @Test
     void aServerThatRefusesToBeWatchedIsPolledCheaply() {
-        first.mood = FakeServer.Mood.FULL;
+        first.mode = FakeServer.Mode.FULL;
         first.set("orders", "a");
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
-        assertThat(news()).containsExactly("orders a");
+        assertThat(changes()).containsExactly("orders a");
         scheduler.advance(Duration.ofSeconds(30));
-        assertThat(first.asked()).containsExactly("watch refused", "unwatch", "105 orders", "105 orders first-1");
+        assertThat(first.takeRequests()).containsExactly("watch refused", "unwatch", "105 orders", "105 orders first-1");
         first.set("orders", "b");
         scheduler.advance(Duration.ofSeconds(30));
-        assertThat(news()).containsExactly("orders b");
+        assertThat(changes()).containsExactly("orders b");
     }
 
     @Test
     void aPolledServerThatIsLostIsReplaced() {
-        first.mood = FakeServer.Mood.STOCK;
-        second.mood = FakeServer.Mood.STOCK;
+        first.mode = FakeServer.Mode.APACHE;
+        second.mode = FakeServer.Mode.APACHE;
         RouteWatcher watcher = watcher(first, second);
         watcher.watch("orders");
-        first.mood = FakeServer.Mood.SILENT;
+        first.mode = FakeServer.Mode.SILENT;
         second.set("orders", "b");
         scheduler.advance(Duration.ofSeconds(30 + 3)
                 .plus(LONGEST_RECONNECT.multipliedBy(2))
                 .plusSeconds(3));
-        assertThat(news()).containsExactly("orders absent", "orders b");
+        assertThat(changes()).containsExactly("orders absent", "orders b");
     }
 
     @Test
-    void manyTopicsAreWatchedInPieces() {
-        first.mood = FakeServer.Mood.DOWN;
+    void manyTopicsAreWatchedInChunks() {
+        first.mode = FakeServer.Mode.DOWN;
         RouteWatcher watcher = watcher(first);
         for (int i = 0; i < 2_500; i++) {
             watcher.watch("t" + i);
         }
-        first.mood = FakeServer.Mood.WATCHABLE;
-        first.asked();
+        first.mode = FakeServer.Mode.WATCHABLE;
+        first.takeRequests();
         scheduler.advance(LONGEST_RECONNECT);
-        assertThat(first.asked()).containsExactly("watch 1000", "watch 1000", "watch 500");
-        assertThat(news()).hasSize(2_500);
+        assertThat(first.takeRequests()).containsExactly("watch 1000", "watch 1000", "watch 500");
+        assertThat(changes()).hasSize(2_500);
     }
 
     @Test
-    void aPushThatCannotBeReadCostsTheConnectionAndNoUpdate() {
+    void malformedPushClosesTheConnectionAndLosesNoUpdate() {
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
         first.set("orders", "a");
         first.push("{\"routes\":[".getBytes(StandardCharsets.UTF_8));
         assertThat(first.connections()).isZero();
         scheduler.advance(LONGEST_RECONNECT);
-        assertThat(news()).containsExactly("orders absent", "orders a");
+        assertThat(changes()).containsExactly("orders absent", "orders a");
     }
 
     @Test
@@ -348,22 +348,22 @@ class RouteWatcherTest {
                 new FirstThenHalf());
         watcher.watch("orders");
         first.change("orders", "a");
-        assertThat(news()).containsExactly("orders absent", "orders a");
+        assertThat(changes()).containsExactly("orders absent", "orders a");
     }
 
     @Test
     void aClosedWatcherIsQuietAndLeavesTheConnectionToItsOwner() {
         RouteWatcher watcher = watcher(first);
         watcher.watch("orders");
-        news();
-        first.asked();
+        changes();
+        first.takeRequests();
         watcher.close();
         watcher.close();
 
         first.change("orders", "a");
         scheduler.advance(Duration.ofMinutes(10));
-        assertThat(news()).isEmpty();
-        assertThat(first.asked()).containsExactly("unwatch");
+        assertThat(changes()).isEmpty();
+        assertThat(first.takeRequests()).containsExactly("unwatch");
         assertThat(first.connections()).isEqualTo(1);
         assertThatThrownBy(() -> watcher.watch("bills")).isInstanceOf(IllegalStateException.class);
         watcher.unwatch("orders");
@@ -374,7 +374,7 @@ class RouteWatcherTest {
         assertThatThrownBy(() -> WatcherSettings.of(List.of())).hasMessage("no name server is given");
     }
 
-    /** Begins with the first server and waits half of what it may. */
+    /** Selects the first server, and half of each maximum delay. */
     private static final class FirstThenHalf extends Random {
         private static final long serialVersionUID = 1L;
 

@@ -38,7 +38,7 @@ class ClusterRestartTest {
     private static final int REPLACED = Soak.count(1, MACHINES);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Lab lab = new Lab(ClusterRestartTest.class);
     private final List<String> nameServers = addresses();
@@ -190,7 +190,7 @@ class ClusterRestartTest {
         servers.put(
                 address,
                 new Server(
-                        lab, List.of(), build, command, address, folder.resolve(address.replace(':', '-')), settings));
+                        lab, List.of(), build, command, address, directory.resolve(address.replace(':', '-')), settings));
     }
 
     private String run(int firstNameServer, String line) throws Exception {
@@ -198,7 +198,7 @@ class ClusterRestartTest {
     }
 
     private void run(int firstNameServer, String line, CommandHook.Action action) throws Exception {
-        CommandHook hook = new CommandHook(folder);
+        CommandHook hook = new CommandHook(directory);
         ChildJvm child = launch(firstNameServer, line + " --wait 3m --exec " + hook.command());
         hook.serve(() -> !child.isAlive(), action);
         finish(child);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.INTEGRATION)
 class HostNamesTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Lab lab = new Lab(HostNamesTest.class);
     private final int routes = TestPorts.reserve();
@@ -125,7 +125,7 @@ class HostNamesTest {
 
     private ChildJvm server(String command, String host, int port, String... settings) {
         List<String> arguments = new ArrayList<>(
-                List.of(command, "--data", folder.resolve(command + host).toString()));
+                List.of(command, "--data", directory.resolve(command + host).toString()));
         Stream.concat(
                         Stream.of("bindAddress=" + hosts.get(host), "listenPort=" + port, "metricsPort=-1"),
                         Stream.of(settings))
@@ -135,7 +135,7 @@ class HostNamesTest {
 
     private ChildJvm pharos(List<String> arguments) {
         return lab.pharos(
-                List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + folder.resolve("hosts")), arguments);
+                List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + directory.resolve("hosts")), arguments);
     }
 
     private static String both(int port) {
@@ -144,10 +144,10 @@ class HostNamesTest {
 
     private void writeHosts() throws IOException {
         Path partial = Files.write(
-                folder.resolve("hosts.partial"),
+                directory.resolve("hosts.partial"),
                 hosts.entrySet().stream()
                         .map(host -> host.getValue() + " " + host.getKey())
                         .toList());
-        Files.move(partial, folder.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(partial, directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -30,7 +30,7 @@ class RollingUpgradeTest {
     private static final String KEY = "fileReservedTime";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Lab lab = new Lab(RollingUpgradeTest.class);
     private final String routes = newAddress();
@@ -181,7 +181,7 @@ class RollingUpgradeTest {
     }
 
     private void startNameServer(String... settings) {
-        nameServer = new Server(lab, List.of(), previous, "nameserver", routes, folder.resolve("n"), List.of(settings));
+        nameServer = new Server(lab, List.of(), previous, "nameserver", routes, directory.resolve("n"), List.of(settings));
     }
 
     private Server startBroker(String... settings) {
@@ -194,7 +194,7 @@ class RollingUpgradeTest {
                         Stream.of(settings))
                 .toList();
         Server broker =
-                new Server(lab, List.of(), previous, "broker", newAddress(), folder.resolve("b" + brokers.size()), all);
+                new Server(lab, List.of(), previous, "broker", newAddress(), directory.resolve("b" + brokers.size()), all);
         brokers.add(broker);
         return broker;
     }

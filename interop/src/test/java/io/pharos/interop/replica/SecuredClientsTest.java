@@ -43,7 +43,7 @@ class SecuredClientsTest {
     private static final String SECRET = "secret";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Lab lab = new Lab(SecuredClientsTest.class, "-Drocketmq.client.rebalance.waitInterval=1000");
     private final String nameServer = newAddress();
@@ -182,7 +182,7 @@ class SecuredClientsTest {
                 List.of(),
                 "nameserver",
                 nameServer,
-                folder.resolve("nameserver"),
+                directory.resolve("nameserver"),
                 List.of(
                         SERVERS,
                         "authenticationEnabled=true",
@@ -198,7 +198,7 @@ class SecuredClientsTest {
                 List.of(),
                 "broker",
                 newAddress(),
-                folder.resolve("broker-" + grpcPort),
+                directory.resolve("broker-" + grpcPort),
                 List.of(
                         SERVERS,
                         "authenticationEnabled=true",

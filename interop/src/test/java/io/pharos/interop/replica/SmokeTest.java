@@ -31,7 +31,7 @@ class SmokeTest {
     private static final String STREAM = "stream";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Lab lab = new Lab(SmokeTest.class);
     private final String nameServer = newAddress();
@@ -131,7 +131,7 @@ class SmokeTest {
                 List.of(),
                 "nameserver",
                 nameServer,
-                folder.resolve("nameserver"),
+                directory.resolve("nameserver"),
                 List.of(
                         "enableControllerInNamesrv=true",
                         "controllerDLegerPeers=n0-" + controller,
@@ -145,7 +145,7 @@ class SmokeTest {
                 List.of(),
                 "broker",
                 newAddress(),
-                folder.resolve("broker-" + grpcPort),
+                directory.resolve("broker-" + grpcPort),
                 List.of(
                         "brokerName=" + Inspector.GROUP,
                         "namesrvAddr=" + nameServer,

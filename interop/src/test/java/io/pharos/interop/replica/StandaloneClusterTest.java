@@ -44,7 +44,7 @@ class StandaloneClusterTest {
     private static final int PORTS = 64;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Lab lab = new Lab(StandaloneClusterTest.class);
     private final List<ProcessHandle> nodes = new ArrayList<>();
@@ -82,7 +82,7 @@ class StandaloneClusterTest {
     }
 
     private ChildJvm standalone(String... more) {
-        List<String> arguments = new ArrayList<>(List.of("standalone", "--replicas", "3", "--data", folder.toString()));
+        List<String> arguments = new ArrayList<>(List.of("standalone", "--replicas", "3", "--data", directory.toString()));
         arguments.addAll(List.of("--port", Integer.toString(base), "--broker-port", Integer.toString(base + 34)));
         for (String setting : List.of(
                 "metricsPort=0",
@@ -149,7 +149,7 @@ class StandaloneClusterTest {
             int lost = nodeOf(inspector.awaitHealthy(3));
             nodes.get(lost - 1).destroyForcibly();
             nodes.get(lost - 1).onExit().join();
-            Server.delete(folder.resolve("node-" + lost));
+            Server.delete(directory.resolve("node-" + lost));
             serve.accept("during");
             standalone("--node", Integer.toString(lost));
             inspector.awaitHealthy(3);
@@ -186,7 +186,7 @@ class StandaloneClusterTest {
         String page = Files.readString(Path.of("../docs/tutorial.md"))
                 .replace("127.0.0.1:9876;127.0.0.1:9886;127.0.0.1:9896", nameServers)
                 .replace("127.0.0.1:10941", address(60))
-                .replace("data/", folder + "/");
+                .replace("data/", directory + "/");
         List<Step> steps = new ArrayList<>();
         String terminal = "";
         Matcher part = Pattern.compile("(?s)[Ii]n (?:the )?(\\w+) terminal|```console\\n(.*?)```")

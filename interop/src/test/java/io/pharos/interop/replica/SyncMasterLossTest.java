@@ -26,7 +26,7 @@ class SyncMasterLossTest {
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Lab lab;
     private NameServer nameServer;
@@ -60,7 +60,7 @@ class SyncMasterLossTest {
                 List.of(),
                 "broker",
                 "127.0.0.1:" + TestPorts.reserve(),
-                folder.resolve(role),
+                directory.resolve(role),
                 List.of(
                         "brokerName=" + Inspector.GROUP,
                         "brokerRole=" + role,

@@ -14,45 +14,45 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is known of the watched topics; tells the listener what is new. Not thread-safe. */
-final class RouteBook {
-    private static final Logger LOG = LoggerFactory.getLogger(RouteBook.class);
+/** The last routes of the watched topics. Notifies the listener of changes. Not thread-safe. */
+final class WatchedRoutes {
+    private static final Logger LOG = LoggerFactory.getLogger(WatchedRoutes.class);
 
-    private final Map<String, Page> pages = new LinkedHashMap<>();
+    private final Map<String, Entry> entries = new LinkedHashMap<>();
     private final RouteListener listener;
 
-    RouteBook(RouteListener listener) {
+    WatchedRoutes(RouteListener listener) {
         this.listener = listener;
     }
 
-    private static final class Page {
+    private static final class Entry {
         private @Nullable String revision;
         private @Nullable TopicRoute route;
-        private boolean told;
+        private boolean notified;
     }
 
     /** Whether the topic was not watched before. */
     boolean add(String topic) {
-        return pages.putIfAbsent(topic, new Page()) == null;
+        return entries.putIfAbsent(topic, new Entry()) == null;
     }
 
     /** Whether the topic was watched. */
     boolean remove(String topic) {
-        return pages.remove(topic) != null;
+        return entries.remove(topic) != null;
     }
 
     List<String> topics() {
-        return List.copyOf(pages.keySet());
+        return List.copyOf(entries.keySet());
     }
 
-    /** Revision of what is known; null for none. */
+    /** The revision of a topic's last route; null if there is none. */
     @Nullable
     String revision(String topic) {
-        Page page = pages.get(topic);
-        return page == null ? null : page.revision;
+        Entry entry = entries.get(topic);
+        return entry == null ? null : entry.revision;
     }
 
-    /** Topics with what is known of them. */
+    /** These topics with their last revisions. */
     WatchList list(Collection<String> topics) {
         Map<String, Optional<String>> list = new LinkedHashMap<>();
         for (String topic : topics) {
@@ -61,35 +61,35 @@ final class RouteBook {
         return new WatchList(list);
     }
 
-    /** What a name server says that is watched. What is older than what is known is dropped. */
+    /** Applies a state from a watch, unless its revision is older than the known one. */
     void apply(RouteStates.One state) {
-        Page page = pages.get(state.topic());
-        if (page != null
+        Entry entry = entries.get(state.topic());
+        if (entry != null
                 && state.state() != RouteStates.State.UNCHANGED
-                && !isOutdated(state.revision(), page.revision)) {
-            enter(state.topic(), page, state.revision(), state.route());
+                && !isOutdated(state.revision(), entry.revision)) {
+            update(state.topic(), entry, state.revision(), state.route());
         }
     }
 
     /**
-     * What a name server answers that is asked.
+     * Applies the response to a poll.
      *
-     * @param revision null from a stock one
+     * @param revision null from Apache RocketMQ's name server
      */
     void apply(String topic, @Nullable String revision, @Nullable TopicRoute route) {
-        Page page = pages.get(topic);
-        if (page != null) {
-            enter(topic, page, revision, route);
+        Entry entry = entries.get(topic);
+        if (entry != null) {
+            update(topic, entry, revision, route);
         }
     }
 
-    private void enter(String topic, Page page, @Nullable String revision, @Nullable TopicRoute route) {
-        page.revision = revision;
-        if (page.told && Objects.equals(page.route, route)) {
+    private void update(String topic, Entry entry, @Nullable String revision, @Nullable TopicRoute route) {
+        entry.revision = revision;
+        if (entry.notified && Objects.equals(entry.route, route)) {
             return;
         }
-        page.told = true;
-        page.route = route;
+        entry.notified = true;
+        entry.route = route;
         try {
             listener.changed(topic, route);
         } catch (RuntimeException failure) {
