@@ -13,6 +13,11 @@
     <property name="files" value="Broker\.java$"/>
     <property name="message" value="Method addFeatures length"/>
   </module>
+  <!-- Only the API for applications, which docs/api.md lists, must document every method. -->
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="^(?!.*[\\/]src[\\/]main[\\/]java[\\/]io[\\/]pharos[\\/]((client|junit|admin)[\\/](?!internal)|broker[\\/](config[\\/])?Broker(Config)?\.java|nameserver[\\/](config[\\/])?NameServer(Config)?\.java))"/>
+    <property name="checks" value="MissingJavadocMethod"/>
+  </module>
   <module name="FileLength">
     <property name="max" value="600"/>
   </module>
@@ -28,6 +33,7 @@
     <module name="MissingJavadocType">
       <property name="scope" value="public"/>
     </module>
+    <module name="MissingJavadocMethod"/>
     <module name="AvoidStarImport"/>
   </module>
 </module>

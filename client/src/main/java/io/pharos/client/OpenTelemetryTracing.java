@@ -12,6 +12,7 @@ public final class OpenTelemetryTracing {
     private final OpenTelemetry openTelemetry;
     private final Spans withoutNamespace;
 
+    /** Uses the tracer provider and the propagators of this instance. */
     public OpenTelemetryTracing(OpenTelemetry openTelemetry) {
         this.openTelemetry = openTelemetry;
         withoutNamespace = new Spans(openTelemetry, new Namespace(""));

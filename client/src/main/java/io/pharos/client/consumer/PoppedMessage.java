@@ -15,6 +15,7 @@ public final class PoppedMessage {
         this.receipt = receipt;
     }
 
+    /** The content of the message. */
     public ReceivedMessage message() {
         return message;
     }

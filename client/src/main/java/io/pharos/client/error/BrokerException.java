@@ -11,6 +11,7 @@ public final class BrokerException extends PharosException {
 
     private final int code;
 
+    /** Creates the exception from a broker's address, and the code and remark of its response. */
     public BrokerException(String address, int code, @Nullable String remark) {
         super(
                 "broker " + Quoted.bounded(address) + " responded with code " + code + printable(remark) + remedy(code),

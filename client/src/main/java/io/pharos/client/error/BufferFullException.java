@@ -4,6 +4,7 @@ package io.pharos.client.error;
 public final class BufferFullException extends PharosException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception for a buffer of this size. */
     public BufferFullException(long capacityBytes) {
         super(
                 "the send buffer of " + capacityBytes

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class CorruptMessageException extends PharosException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception. The cause is the decoder's failure, if there is one. */
     public CorruptMessageException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 public final class ReplyTimeoutException extends PharosException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception for a request to this topic. */
     public ReplyTimeoutException(String topic, Duration timeout) {
         super(
                 "a request to topic [" + topic + "] got no reply within " + timeout.toMillis()

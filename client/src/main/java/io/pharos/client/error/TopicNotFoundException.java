@@ -4,6 +4,7 @@ package io.pharos.client.error;
 public final class TopicNotFoundException extends PharosException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception for this topic. */
     public TopicNotFoundException(String topic) {
         super(
                 "topic [" + topic

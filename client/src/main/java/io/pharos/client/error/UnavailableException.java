@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnavailableException extends PharosException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception. The message names the server and the remedy. */
     public UnavailableException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -2,6 +2,7 @@ package io.pharos.client.message;
 
 /** How a producer compresses bodies. Consumers detect it. */
 public enum Compression {
+    /** Bodies are sent as they are. */
     NONE,
     /** Readable by every RocketMQ client. */
     ZLIB,

@@ -161,6 +161,7 @@ public final class Message {
         return new Message(topic, body, tag, keys, properties, orderingKey, new Timing(0, null, time));
     }
 
+    /** The topic, without a namespace. */
     public String topic() {
         return topic;
     }
@@ -175,43 +176,53 @@ public final class Message {
         return ByteBuffer.wrap(body).asReadOnlyBuffer();
     }
 
+    /** The tag, by which consumers can filter. */
     public Optional<String> tag() {
         return Optional.ofNullable(tag);
     }
 
+    /** The search keys, as an unmodifiable list. */
     public List<String> keys() {
         return keys;
     }
 
+    /** The properties, as an unmodifiable map. It includes those that carry the idempotency key, priority and lite topic. */
     public Map<String, String> properties() {
         return properties;
     }
 
+    /** The key that selects the queue, so that messages with the same key stay in order. */
     public Optional<String> orderingKey() {
         return Optional.ofNullable(orderingKey);
     }
 
+    /** The key by which a deduplicated topic detects a repeat. */
     public Optional<String> idempotencyKey() {
         return Optional.ofNullable(properties.get(Deduplication.IDEMPOTENCY_KEY));
     }
 
+    /** The priority for a priority topic. */
     public OptionalInt priority() {
         int priority = Priorities.parse(properties.get(Priorities.PROPERTY));
         return priority == Priorities.NONE ? OptionalInt.empty() : OptionalInt.of(priority);
     }
 
+    /** The lite topic within {@link #topic()}. */
     public Optional<String> liteTopic() {
         return Optional.ofNullable(properties.get(LiteTopics.PROPERTY));
     }
 
+    /** The broker's delay level, or 0 if none is set. */
     public int delayLevel() {
         return timing.level;
     }
 
+    /** The delay before delivery, if it was set as a duration. */
     public Optional<Duration> delay() {
         return Optional.ofNullable(timing.delay);
     }
 
+    /** The time of delivery, if it was set as an instant. */
     public Optional<Instant> deliveryTime() {
         return Optional.ofNullable(timing.time);
     }

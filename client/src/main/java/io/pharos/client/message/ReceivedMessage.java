@@ -29,6 +29,7 @@ public interface ReceivedMessage {
     /** The queue it was read from; for a retried message, a queue of the group's retry topic. */
     MessageQueue queue();
 
+    /** Its position in {@link #queue()}, from 0. */
     long queueOffset();
 
     /** The id in the producer's receipt. Redeliveries keep it, so it identifies duplicates. */
@@ -63,10 +64,12 @@ public interface ReceivedMessage {
         return Collections.unmodifiableMap(own);
     }
 
+    /** The tag that it was sent with. */
     default Optional<String> tag() {
         return property(MessageProperties.TAGS);
     }
 
+    /** The search keys that it was sent with; empty if there are none. */
     default List<String> keys() {
         return property(MessageProperties.KEYS)
                 .map(keys -> List.of(keys.trim().split(" +", -1)))

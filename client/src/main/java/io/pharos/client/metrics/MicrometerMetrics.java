@@ -7,6 +7,7 @@ import java.time.Duration;
 public final class MicrometerMetrics implements ClientMetrics {
     private final MeterRegistry registry;
 
+    /** Registers each meter in this registry on its first use. */
     public MicrometerMetrics(MeterRegistry registry) {
         this.registry = registry;
     }

@@ -27,6 +27,7 @@ public final class Transaction {
         return receipt.messageId();
     }
 
+    /** The broker's receipt for the half message. */
     public SendReceipt receipt() {
         return receipt;
     }
