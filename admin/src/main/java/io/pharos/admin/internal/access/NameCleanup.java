@@ -8,6 +8,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
@@ -37,9 +38,20 @@ public final class NameCleanup {
         this.quota = quota;
     }
 
-    public static NameCleanup ofTopic(AdminClient client, String cluster, String topic) {
+    /** Deletes a topic, and then its leftovers. */
+    public static List<Outcome> deleteTopic(AdminClient client, @Nullable String cluster, String topic) {
+        TopicAdmin topics = new TopicAdmin(client);
+        // Another cluster under the same name servers has rights of its own.
+        String owner = topics.locate(new Scope(cluster, List.of()), topic)
+                .value()
+                .keySet()
+                .iterator()
+                .next()
+                .ref()
+                .cluster();
         return new NameCleanup(
-                client, cluster, Set.of(AclResource.of(AclResource.Type.TOPIC, topic)), QuotaSubject.topic(topic));
+                        client, owner, Set.of(AclResource.of(AclResource.Type.TOPIC, topic)), QuotaSubject.topic(topic))
+                .after(topics.delete(cluster, topic));
     }
 
     public static NameCleanup ofGroup(AdminClient client, @Nullable String cluster, String group) {

@@ -8,7 +8,7 @@ import java.util.Optional;
  * @param permanent whether the cluster lacks the servers for it, so that waiting does not help
  */
 public record Refusal(String reason, boolean permanent) {
-    static Optional<Refusal> forNow(String reason) {
+    public static Optional<Refusal> forNow(String reason) {
         return Optional.of(new Refusal(reason, false));
     }
 

@@ -180,12 +180,7 @@ public final class TopicCommand extends CommandGroup {
             warnOfDeadGroups(new Scope(cluster, List.of()));
             confirm("delete topic " + topic + " and its messages on " + brokers
                     + (keepRights ? "" : ", with its quota and users' rights on it"));
-            List<Outcome> deleted = topics.delete(cluster, topic);
-            String owner = brokers.iterator().next().ref().cluster();
-            return output().outcomes(
-                            keepRights
-                                    ? deleted
-                                    : NameCleanup.ofTopic(admin(), owner, topic).after(deleted));
+            return output().outcomes(keepRights ? topics.delete(cluster, topic) : NameCleanup.deleteTopic(admin(), cluster, topic));
         }
     }
 }

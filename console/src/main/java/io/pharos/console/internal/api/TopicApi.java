@@ -52,16 +52,7 @@ final class TopicApi {
 
     private List<Outcome> delete(Input input) {
         String cluster = input.allow("cluster").text("cluster");
-        String topic = input.path("topic");
-        // Another cluster under the same name servers has rights of its own.
-        String owner = topics.locate(new Scope(cluster, List.of()), topic)
-                .value()
-                .keySet()
-                .iterator()
-                .next()
-                .ref()
-                .cluster();
-        return NameCleanup.ofTopic(writer, owner, topic).after(topics.delete(cluster, topic));
+        return NameCleanup.deleteTopic(writer, cluster, input.path("topic"));
     }
 
     private Object list(Input input) {

@@ -1,0 +1,56 @@
+package io.pharos.admin;
+
+/**
+ * Manages the topics and consumer groups of a cluster of Pharos or Apache RocketMQ brokers. It does what {@code pharos topic}
+ * and {@code pharos group} do, and needs the same rights. Thread-safe: create one, share it, and close it.
+ *
+ * <pre>{@code
+ * try (PharosAdmin admin = PharosAdmin.connect("127.0.0.1:9876")) {
+ *     admin.topics().create("orders", 8);
+ *     admin.groups().create("billing", 16, Map.of());
+ *     OptionalLong lag = admin.groups().describe("billing").lag();
+ * }
+ * }</pre>
+ */
+public final class PharosAdmin implements AutoCloseable {
+    private final Session session;
+    private final Topics topics;
+    private final Groups groups;
+
+    PharosAdmin(Session session) {
+        this.session = session;
+        topics = new Topics(session);
+        groups = new Groups(session);
+    }
+
+    /** As {@link #builder}, with the default settings. */
+    public static PharosAdmin connect(String nameServers) {
+        return builder(nameServers).connect();
+    }
+
+    /**
+     * Begins the settings of an admin.
+     *
+     * @param nameServers {@code host:port} of every name server, separated by semicolons or commas
+     * @throws AdminFailure if an address is malformed
+     */
+    public static AdminBuilder builder(String nameServers) {
+        return new AdminBuilder(nameServers);
+    }
+
+    /** The operations on topics. */
+    public Topics topics() {
+        return topics;
+    }
+
+    /** The operations on consumer groups and their offsets. */
+    public Groups groups() {
+        return groups;
+    }
+
+    /** Closes the connections and stops the threads. Later operations throw {@link IllegalStateException}. */
+    @Override
+    public void close() {
+        session.client().close();
+    }
+}

@@ -1,0 +1,73 @@
+package io.pharos.admin;
+
+import io.pharos.admin.internal.cluster.DeadGroup;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Runs the operations of a {@link PharosAdmin}, and turns each result that lacks a broker into an {@link AdminFailure}. */
+record Session(AdminClient client, Scope scope, Set<String> retiredBrokers, Duration requestTimeout) {
+    /** Runs an operation, unless it would miss a broker group that is down. */
+    <T> T run(Supplier<T> operation) {
+        return translate(() -> {
+            requireSuccess(DeadGroup.missedBy(client, scope).stream()
+                    .filter(dead -> !retiredBrokers.contains(dead.name()))
+                    .map(dead -> new Outcome(
+                            dead.name(),
+                            false,
+                            dead.problem() + "; start it, or name it in retiredBroker if it is gone for good")));
+            return operation.get();
+        });
+    }
+
+    /** Runs a change that must succeed on every broker. */
+    void change(Supplier<List<Outcome>> operation) {
+        requireBrokers(run(operation));
+    }
+
+    /** The result of a query to which every broker has responded. */
+    <T> T complete(Partial<T> result) {
+        requireBrokers(result.failures());
+        return result.value();
+    }
+
+    /** One name server is enough to find the brokers, so only the failures of brokers count. */
+    void requireBrokers(List<Outcome> outcomes) {
+        requireSuccess(outcomes.stream().filter(outcome -> !client.nameServers().contains(outcome.target())));
+    }
+
+    /** Throws if any of the outcomes is a failure. */
+    static void requireSuccess(Stream<Outcome> outcomes) {
+        String failures = outcomes.filter(outcome -> !outcome.ok())
+                .map(outcome -> outcome.target() + ": " + outcome.detail())
+                .collect(Collectors.joining("; "));
+        if (!failures.isEmpty()) {
+            throw new AdminFailure(AdminFailure.Reason.INCOMPLETE, failures);
+        }
+    }
+
+    static <T> T translate(Supplier<T> operation) {
+        try {
+            return operation.get();
+        } catch (AdminException failure) {
+            AdminFailure.Reason reason = switch (failure.kind()) {
+                case INVALID -> AdminFailure.Reason.INVALID_ARGUMENT;
+                case NOT_FOUND -> AdminFailure.Reason.NOT_FOUND;
+                case REJECTED -> AdminFailure.Reason.REJECTED;
+                case UNREACHABLE -> AdminFailure.Reason.INCOMPLETE;
+            };
+            throw new AdminFailure(reason, failure.getMessage());
+        } catch (RejectedExecutionException closed) {
+            throw new IllegalStateException("the PharosAdmin is closed", closed);
+        }
+    }
+}
