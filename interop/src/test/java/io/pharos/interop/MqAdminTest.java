@@ -150,7 +150,7 @@ class MqAdminTest {
                         .replace("{lists}", lists.toString())
                         .replace(
                                 "{lab}",
-                                BROKER_A.child().folder().resolve("export").toString()))
+                                BROKER_A.child().directory().resolve("export").toString()))
                 .toArray(String[]::new);
     }
 

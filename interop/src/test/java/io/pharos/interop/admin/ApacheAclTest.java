@@ -132,6 +132,6 @@ class ApacheAclTest {
         ChildJvm command =
                 lab.pharos((line + " -n " + names.address() + " --timeout=30s --credentials " + admin).split(" ", -1));
         await().atMost(Duration.ofMinutes(4)).until(() -> !command.isAlive());
-        return Files.readString(command.folder().resolve("output.log"));
+        return Files.readString(command.directory().resolve("output.log"));
     }
 }

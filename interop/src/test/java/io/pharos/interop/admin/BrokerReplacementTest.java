@@ -121,7 +121,7 @@ class BrokerReplacementTest {
         await().atMost(TIMEOUT).until(() -> !drain.isAlive());
         oldProcess.child().kill();
 
-        assertThat(drain.folder().resolve("output.log")).content().endsWith("old is safe to stop.\n");
+        assertThat(drain.directory().resolve("output.log")).content().endsWith("old is safe to stop.\n");
         int atKill = workload.counts().acknowledged();
         await().until(() -> workload.counts().acknowledged() > atKill + 500);
         workload.halt();

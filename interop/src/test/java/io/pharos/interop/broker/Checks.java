@@ -42,7 +42,7 @@ final class Checks {
     /** Waits until a consumer has received that many messages of a topic. */
     static void awaitConsumed(Receiver receiver, String consumer, String topic, int count) {
         await(count + " messages of " + topic + " at " + consumer + " of "
-                        + receiver.child().folder())
+                        + receiver.child().directory())
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> of(topic, receiver.consumed(consumer)).size() >= count);

@@ -172,7 +172,7 @@ class DeferredInteropTest {
         Broker pharos = lab.broker(spec.as(Broker.Kind.PHAROS)
                         .with(
                                 "storePathRootDir",
-                                apache.child().folder().resolve("store").toString()))
+                                apache.child().directory().resolve("store").toString()))
                 .awaitRegistered(server);
         assertThat(client(pharos).runtime().openTransactions()).isOne();
         client(pharos).call(new ResolveTransaction(open, true));

@@ -111,7 +111,7 @@ class MixedReplicationTest {
         assertThat(sender.sent()).hasSize(2 * COUNT).allMatch(Sender.Sent::ok);
 
         slave.awaiting("the master's tables")
-                .until(() -> Files.readString(slave.child().folder().resolve("store/config/subscriptionGroup.json"))
+                .until(() -> Files.readString(slave.child().directory().resolve("store/config/subscriptionGroup.json"))
                         .contains("readers-" + kind));
         master.child().kill();
 
@@ -154,7 +154,7 @@ class MixedReplicationTest {
         master.child().kill();
         slave.child().terminate();
         Files.writeString(
-                slave.child().folder().resolve("broker.conf"),
+                slave.child().directory().resolve("broker.conf"),
                 "brokerRole=ASYNC_MASTER\nbrokerId=0\n",
                 StandardOpenOption.APPEND);
         slave.restart();
@@ -180,7 +180,7 @@ class MixedReplicationTest {
 
     /** The sum of a group's offsets in a broker's file. */
     private static long committed(Broker broker, String topic, String group) throws IOException {
-        byte[] file = Files.readAllBytes(broker.child().folder().resolve("store/config/consumerOffset.json"));
+        byte[] file = Files.readAllBytes(broker.child().directory().resolve("store/config/consumerOffset.json"));
         return ConsumerOffsets.decode(ByteBuffer.wrap(file)).offsets().get(topic + "@" + group).values().stream()
                 .mapToLong(Long::longValue)
                 .sum();

@@ -237,7 +237,7 @@ class RollingRestartTest {
 
     /** Whether the group's members are persisted, so that the broker restores them after a crash. */
     private static boolean isPersisted(Broker broker, String group) throws IOException {
-        try (Stream<Path> files = Files.list(broker.child().folder().resolve("store/config"))) {
+        try (Stream<Path> files = Files.list(broker.child().directory().resolve("store/config"))) {
             for (Path file : files.toList()) {
                 if (String.valueOf(file.getFileName()).startsWith("members")
                         && Files.readString(file).contains(group)) {

@@ -45,7 +45,7 @@ final class ToolsFixture {
         server = lab.nameServer(NameServer.Kind.PHAROS);
         broker = lab.broker(BrokerSpec.master("broker-a", server.address()).as(kind));
         admin = lab.mqAdmin();
-        directory = broker.child().folder();
+        directory = broker.child().directory();
         printed =
                 new Printed(Map.of(server.address(), "NS", broker.address(), "BROKER", directory.toString(), "FOLDER"));
     }

@@ -49,7 +49,7 @@ class UnsupportedStoreTest {
         }
         lab.mqAdmin().run(server.address(), "updateStaticTopic", "-c", "lab", "-t", "Static", "-qn", "2");
         apache.child().terminate();
-        Path store = apache.child().folder().resolve("store");
+        Path store = apache.child().directory().resolve("store");
         BrokerSpec pharos = spec.as(Broker.Kind.PHAROS).with("storePathRootDir", store.toString());
         List<String> before = listing(store);
 
@@ -58,7 +58,7 @@ class UnsupportedStoreTest {
                 .atMost(Duration.ofMinutes(2))
                 .until(() -> !refused.child().isAlive());
 
-        assertThat(Files.readString(refused.child().folder().resolve("errors.log")))
+        assertThat(Files.readString(refused.child().directory().resolve("errors.log")))
                 .contains(
                         "batch queue topics: 1 [Batch]",
                         "compacted topics: 1 [Compacted]",

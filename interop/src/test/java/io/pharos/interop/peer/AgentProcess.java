@@ -42,7 +42,7 @@ final class AgentProcess {
             orders.write(line + "\n");
             orders.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException("the agent is gone; see " + child.folder(), e);
+            throw new UncheckedIOException("the agent is gone; see " + child.directory(), e);
         }
         return bounded(this::readResponse, seconds);
     }
@@ -54,7 +54,7 @@ final class AgentProcess {
                 line = responses.readLine();
             }
             if (line == null) {
-                throw new IllegalStateException("the agent ended; see " + child.folder());
+                throw new IllegalStateException("the agent ended; see " + child.directory());
             }
             List<String> words = Arrays.stream(line.substring(MARK.length()).split(" ", -1))
                     .map(word -> URLDecoder.decode(word, UTF_8))
@@ -80,7 +80,7 @@ final class AgentProcess {
             return result.get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             child.kill();
-            throw new IllegalStateException("no answer within " + seconds + " s; see " + child.folder(), e);
+            throw new IllegalStateException("no answer within " + seconds + " s; see " + child.directory(), e);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {

@@ -74,7 +74,7 @@ public final class Broker implements AutoCloseable {
     public ConditionFactory awaiting(String what) {
         return await(what)
                 .atMost(START)
-                .failFast("broker " + name + " has ended; see " + launch.folder(), () -> !child.isAlive())
+                .failFast("broker " + name + " has ended; see " + launch.directory(), () -> !child.isAlive())
                 .ignoreExceptions();
     }
 

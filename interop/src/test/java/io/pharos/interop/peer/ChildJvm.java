@@ -31,28 +31,28 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     private final Process process;
-    private final Path folder;
+    private final Path directory;
 
-    private ChildJvm(Process process, Path folder) {
+    private ChildJvm(Process process, Path directory) {
         this.process = process;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
      * What to start.
      *
      * @param prefix of the command line; usually empty
-     * @param folder becomes the home and working directory of the process
+     * @param directory becomes the home and working directory of the process
      */
     record Launch(
             List<String> prefix,
-            Path folder,
+            Path directory,
             String classpath,
             List<String> options,
             String mainClass,
             List<String> arguments) {
-        Launch(Path folder, String classpath, List<String> options, String mainClass, List<String> arguments) {
-            this(List.of(), folder, classpath, options, mainClass, arguments);
+        Launch(Path directory, String classpath, List<String> options, String mainClass, List<String> arguments) {
+            this(List.of(), directory, classpath, options, mainClass, arguments);
         }
     }
 
@@ -61,31 +61,31 @@ public final class ChildJvm implements AutoCloseable {
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         line.addAll(QUICK_START);
         line.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));
-        line.addAll(List.of("-Duser.home=" + launch.folder(), "-Drocketmq.home.dir=" + launch.folder()));
-        line.add("-Djava.io.tmpdir=" + launch.folder());
+        line.addAll(List.of("-Duser.home=" + launch.directory(), "-Drocketmq.home.dir=" + launch.directory()));
+        line.add("-Djava.io.tmpdir=" + launch.directory());
         line.addAll(launch.options());
         line.addAll(List.of("-cp", launch.classpath(), launch.mainClass()));
         line.addAll(launch.arguments());
-        return start(launch.folder(), line, outputToFile);
+        return start(launch.directory(), line, outputToFile);
     }
 
     /** Starts a command that becomes a Java process. */
-    static ChildJvm start(Path folder, List<String> line, boolean outputToFile) {
-        ProcessBuilder builder = new ProcessBuilder(line).directory(folder.toFile());
+    static ChildJvm start(Path directory, List<String> line, boolean outputToFile) {
+        ProcessBuilder builder = new ProcessBuilder(line).directory(directory.toFile());
         Map<String, String> environment = builder.environment();
-        environment.put("ROCKETMQ_HOME", folder.toString());
+        environment.put("ROCKETMQ_HOME", directory.toString());
         environment.remove("NAMESRV_ADDR");
         builder.redirectError(
-                ProcessBuilder.Redirect.appendTo(folder.resolve("errors.log").toFile()));
+                ProcessBuilder.Redirect.appendTo(directory.resolve("errors.log").toFile()));
         if (outputToFile) {
             builder.redirectOutput(ProcessBuilder.Redirect.appendTo(
-                    folder.resolve("output.log").toFile()));
+                    directory.resolve("output.log").toFile()));
         }
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Process process = builder.start();
             RUNNING.add(process);
-            return new ChildJvm(process, folder);
+            return new ChildJvm(process, directory);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + line, e);
         }
@@ -96,8 +96,8 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /** Where the process lives and logs. */
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     /** Whether the process has not ended. */
@@ -125,7 +125,7 @@ public final class ChildJvm implements AutoCloseable {
     private void awaitExit() {
         try {
             if (!process.waitFor(90, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("process " + process.pid() + " does not end; see " + folder);
+                throw new IllegalStateException("process " + process.pid() + " does not end; see " + directory);
             }
             RUNNING.remove(process);
         } catch (InterruptedException e) {
@@ -188,7 +188,7 @@ public final class ChildJvm implements AutoCloseable {
             }
             return found;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the logs in " + folder, e);
+            throw new UncheckedIOException("cannot read the logs in " + directory, e);
         }
     }
 
@@ -196,7 +196,7 @@ public final class ChildJvm implements AutoCloseable {
      * The files in its directory. Unlike {@link Files#walk}, this does not fail when the process deletes one meanwhile.
      */
     public Stream<Path> files() {
-        return filesIn(folder.toFile());
+        return filesIn(directory.toFile());
     }
 
     private static Stream<Path> filesIn(File file) {

@@ -34,9 +34,9 @@ public final class NameServer implements AutoCloseable {
 
     /** Waits until it responds. */
     public NameServer awaitReady() {
-        await("name server of " + launch.folder())
+        await("name server of " + launch.directory())
                 .atMost(START)
-                .failFast("the name server has ended; see " + launch.folder(), () -> !child.isAlive())
+                .failFast("the name server has ended; see " + launch.directory(), () -> !child.isAlive())
                 .ignoreExceptions()
                 // A name server that requires signatures responds with a rejection.
                 .until(() ->

@@ -140,8 +140,8 @@ public final class PopPeers {
 
     private static String outputOf(ChildJvm child) throws IOException, InterruptedException {
         if (!child.process().waitFor(2, TimeUnit.MINUTES) || child.process().exitValue() != 0) {
-            throw new IllegalStateException("the example did not end well; see " + child.folder());
+            throw new IllegalStateException("the example did not end well; see " + child.directory());
         }
-        return Files.readString(child.folder().resolve("output.log"));
+        return Files.readString(child.directory().resolve("output.log"));
     }
 }

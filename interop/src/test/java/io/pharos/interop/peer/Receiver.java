@@ -73,7 +73,7 @@ public final class Receiver implements AutoCloseable {
 
     /** The messages that a consumer has received so far, in order. */
     public List<Consumed> consumed(String name) {
-        return ledgers.read(child.folder().resolve(name + ".txt")).stream()
+        return ledgers.read(child.directory().resolve(name + ".txt")).stream()
                 .map(words -> new Consumed(
                         Long.parseLong(words.get(0)),
                         words.get(1),

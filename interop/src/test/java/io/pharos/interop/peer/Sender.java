@@ -79,7 +79,7 @@ public final class Sender implements AutoCloseable {
 
     /** The results of all sends so far. */
     public List<Sent> sent() {
-        return ledgers.read(child.folder().resolve("sent.txt")).stream()
+        return ledgers.read(child.directory().resolve("sent.txt")).stream()
                 .map(words -> new Sent(
                         Long.parseLong(words.get(0)),
                         words.get(1),

@@ -78,7 +78,7 @@ public final class Standalone implements AutoCloseable {
     public Standalone awaitGreeting() {
         await("the greeting")
                 .atMost(Duration.ofMinutes(2))
-                .failFast("it has ended; see " + child.folder(), () -> !child.isAlive())
+                .failFast("it has ended; see " + child.directory(), () -> !child.isAlive())
                 .until(() -> output().contains("Ctrl-C stops."));
         return this;
     }
@@ -86,7 +86,7 @@ public final class Standalone implements AutoCloseable {
     /** What it has printed. */
     public String output() {
         try {
-            return Files.readString(child.folder().resolve("output.log"));
+            return Files.readString(child.directory().resolve("output.log"));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the output", e);
         }

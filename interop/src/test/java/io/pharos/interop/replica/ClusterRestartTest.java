@@ -212,8 +212,8 @@ class ClusterRestartTest {
 
     private static String finish(ChildJvm child) throws IOException {
         Inspector.eventually("the command").until(() -> !child.isAlive());
-        String output = Files.readString(child.folder().resolve("output.log"))
-                + Files.readString(child.folder().resolve("errors.log"));
+        String output = Files.readString(child.directory().resolve("output.log"))
+                + Files.readString(child.directory().resolve("errors.log"));
         LOG.info("command finished output=[{}]", output);
         assertThat(child.exitCode()).as(output).isZero();
         return output;

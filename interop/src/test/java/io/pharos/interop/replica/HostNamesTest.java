@@ -65,7 +65,7 @@ class HostNamesTest {
         ChildJvm command = pharos(List.of("broker", "elect", Inspector.GROUP, "--timeout", "30s", "-n", both(routes)));
         Inspector.eventually("the command").until(() -> !command.isAlive());
         assertThat(command.exitCode())
-                .as(Files.readString(command.folder().resolve("errors.log")))
+                .as(Files.readString(command.directory().resolve("errors.log")))
                 .isZero();
     }
 

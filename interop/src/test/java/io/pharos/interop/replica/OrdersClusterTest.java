@@ -317,7 +317,7 @@ class OrdersClusterTest {
         ChildJvm command = lab.pharos(arguments);
         Inspector.eventually("pharos " + arguments[0]).until(() -> !command.isAlive());
         assertThat(command.exitCode())
-                .as("%s", Files.readString(command.folder().resolve("errors.log")))
+                .as("%s", Files.readString(command.directory().resolve("errors.log")))
                 .isZero();
     }
 }

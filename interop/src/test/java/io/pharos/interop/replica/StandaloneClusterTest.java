@@ -102,8 +102,8 @@ class StandaloneClusterTest {
     }
 
     private static String output(ChildJvm child) throws IOException {
-        return (Files.readString(child.folder().resolve("output.log"))
-                        + Files.readString(child.folder().resolve("errors.log")))
+        return (Files.readString(child.directory().resolve("output.log"))
+                        + Files.readString(child.directory().resolve("errors.log")))
                 .replaceAll(" +", " ");
     }
 

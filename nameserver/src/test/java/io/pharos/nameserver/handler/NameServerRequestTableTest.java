@@ -18,7 +18,7 @@ class NameServerRequestTableTest {
             BrokerHandlersTest.class,
             ConfigHandlersTest.class,
             ExplainHandlerTest.class,
-            FellowHandlersTest.class,
+            PeerHandlersTest.class,
             FenceHandlersTest.class,
             KvHandlersTest.class,
             QueryHandlersTest.class,

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class BodyMemoryTest {
+class BodyCacheQuotaTest {
     private static final int TOPICS = 100;
 
     private final RegistrationDecoder decoder = new RegistrationDecoder(new RunPool()::share);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class DeparturesTest {
+class RemovalHistoryTest {
     private final RemovalHistory departures = new RemovalHistory();
 
     @Test

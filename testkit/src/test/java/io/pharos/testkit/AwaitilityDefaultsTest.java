@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class AwaitPatienceTest {
+class AwaitilityDefaultsTest {
     @Test
     void defaultTimeoutIsOneMinute() {
         assertThatThrownBy(() -> await().pollDelay(Duration.ofMinutes(2)).until(() -> true))

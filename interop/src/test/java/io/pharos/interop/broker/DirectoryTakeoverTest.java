@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pharos and Apache RocketMQ take over each other's store directory, after a clean stop or a kill. */
 @Tag(Tags.INTEGRATION)
-class FolderTakeoverTest {
+class DirectoryTakeoverTest {
     private static final Host HOST = Host.parse("127.0.0.1:10911");
     private static final int SEGMENT = 1 << 20;
     private static final int ENTRIES = 1_000;
@@ -58,7 +58,7 @@ class FolderTakeoverTest {
 
     @BeforeAll
     static void open() {
-        lab = new Lab(FolderTakeoverTest.class);
+        lab = new Lab(DirectoryTakeoverTest.class);
     }
 
     @AfterAll
@@ -142,7 +142,7 @@ class FolderTakeoverTest {
         sender.send("sync", topic, 50, 50);
         ours.child().terminate();
 
-        Path directory = ours.child().folder().resolve("store");
+        Path directory = ours.child().directory().resolve("store");
         Broker theirs = lab.broker(spec.with("storePathRootDir", directory.toString())
                         .with(
                                 "storePathCommitLog",

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FellowHandlersTest {
+class PeerHandlersTest {
     private static final SeenBroker A = new SeenBroker("c1", "a", 0, "a:10911");
 
     @TempDir

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class RegistrationRoomTest {
+class RegistrationQuotaTest {
     private static final long DEFAULT_HEAP = 256L << 20;
     private static final RegistrationHeader A = master("a");
     private static final RegistrationHeader B = master("b");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starts and stops a server process on a data directory with corrupt files. */
 @Timeout(180)
 @Tag(Tags.INTEGRATION)
-class DamagedStartTest {
+class CorruptStartTest {
 
     @TempDir
     private Path directory;

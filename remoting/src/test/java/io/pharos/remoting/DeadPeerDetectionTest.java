@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** The socket options for dead peer detection, and how a lost peer is distinguished from other failures. */
-class PeerLossTest {
+class DeadPeerDetectionTest {
 
     @Test
     void keepAliveOptionsAddUpToTheTimeout() throws Exception {

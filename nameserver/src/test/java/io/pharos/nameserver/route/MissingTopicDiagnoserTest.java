@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the cause in the remark of a "topic does not exist" response. */
-class AbsencesTest {
+class MissingTopicDiagnoserTest {
     private static final Duration LONG = Duration.ofMinutes(3);
 
     private final RoutesFixture server = new RoutesFixture();

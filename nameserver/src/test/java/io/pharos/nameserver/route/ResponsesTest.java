@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class AnswersTest {
+class ResponsesTest {
     private final RoutesFixture server = new RoutesFixture();
     private final RegistrationHeader a = master("a");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag(Tags.SCALED)
-class UsualHeaderTest {
+class JsonHeaderFastPathTest {
     private static final String APACHE_HEADER =
             "{\"code\":105,\"extFields\":{\"acceptStandardJsonOnly\":\"true\",\"topic\":\"T\"},\"flag\":0,\"language\":\"JAVA\",\"opaque\":-17,\"remark\":\"a"
                     + " b\",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":513}";

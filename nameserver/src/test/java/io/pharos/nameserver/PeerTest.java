@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests name servers that exchange fence decisions. */
-class FellowTest {
+class PeerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
