@@ -291,7 +291,7 @@ public final class Lab implements AutoCloseable {
     public static String ownClasspath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> !entry.contains("rocketmq") || entry.contains("rocketmq-proto"))
-                .filter(entry -> !entry.endsWith("test-classes"))
+                .filter(entry -> !entry.isEmpty() && !entry.endsWith("test-classes"))
                 .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
                 .collect(Collectors.joining(File.pathSeparator));
     }
