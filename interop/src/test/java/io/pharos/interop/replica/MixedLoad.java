@@ -83,7 +83,7 @@ final class MixedLoad implements AutoCloseable {
         GrpcClient grpc = Inspector.eventually("a gRPC send")
                 .until(
                         () -> {
-                            GrpcClient started = new PopPeers(lab).java(grpcEndpoints);
+                            GrpcClient started = new PopPeers(lab).java(grpcEndpoints, PopPeers.LONG_TIMEOUT);
                             started.send("grpc", "0", "tag");
                             return started;
                         },
