@@ -146,11 +146,6 @@ final class RemovalRule {
         return split || lastComplete == null;
     }
 
-    /** Whether this connection's registrations come in pieces, so that nothing is ever removed. */
-    boolean isSplit() {
-        return split;
-    }
-
     private void becomeSplit() {
         split = true;
         others.clear();
