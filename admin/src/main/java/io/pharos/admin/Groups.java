@@ -39,7 +39,8 @@ public final class Groups {
     public GroupDescription describe(String group) {
         return session.run(() -> {
             GroupAdmin.Group found = session.complete(groups.describe(session.scope(), group));
-            long lag = found.queues().stream().mapToLong(GroupAdmin.QueueLag::lag).sum();
+            long lag =
+                    found.queues().stream().mapToLong(GroupAdmin.QueueLag::lag).sum();
             return new GroupDescription(
                     group,
                     found.members().stream()
@@ -66,8 +67,8 @@ public final class Groups {
      */
     public void delete(String group) {
         String cluster = session.scope().cluster();
-        Session.requireSuccess(session.run(() ->
-                        NameCleanup.ofGroup(session.client(), cluster, group).after(groups.delete(cluster, group)))
+        Session.requireSuccess(session
+                .run(() -> NameCleanup.ofGroup(session.client(), cluster, group).after(groups.delete(cluster, group)))
                 .stream());
     }
 

@@ -66,8 +66,11 @@ public final class Topics {
      * @param attributes such as {@code message.type=FIFO} or {@code dedup.window=10m}
      */
     public void create(String topic, int queues, Map<String, String> attributes) {
-        awaitRoutes(topic, queues, session.run(() -> topics.create(
-                session.scope(), topic, new TopicChange(queues, queues, null, null, attributes))));
+        awaitRoutes(
+                topic,
+                queues,
+                session.run(() -> topics.create(
+                        session.scope(), topic, new TopicChange(queues, queues, null, null, attributes))));
     }
 
     /**
@@ -99,7 +102,9 @@ public final class Topics {
     /** Deletes a topic with its messages, its quota and users' rights on exactly this name. Every server must be running. */
     public void delete(String topic) {
         Session.requireSuccess(
-                session.run(() -> NameCleanup.deleteTopic(session.client(), session.scope().cluster(), topic))
+                session
+                        .run(() -> NameCleanup.deleteTopic(
+                                session.client(), session.scope().cluster(), topic))
                         .stream());
     }
 
@@ -119,7 +124,8 @@ public final class Topics {
                     ? Optional.empty()
                     : Refusal.forNow("topic " + topic + " is changed, but a name server lacks its new route"));
         } catch (InterruptedException interrupted) {
-            throw new AdminFailure(AdminFailure.Reason.INCOMPLETE, AdminException.interrupted().getMessage());
+            throw new AdminFailure(
+                    AdminFailure.Reason.INCOMPLETE, AdminException.interrupted().getMessage());
         } catch (AdminException late) {
             throw new AdminFailure(AdminFailure.Reason.INCOMPLETE, late.getMessage());
         }
@@ -135,11 +141,12 @@ public final class Topics {
                 .value()
                 .values();
         return !routes.isEmpty()
-                && routes.stream().allMatch(route -> route.stream()
-                        .flatMap(found -> found.queues().stream())
-                        .filter(data -> data.readQueues() == queues)
-                        .map(QueueData::brokerName)
-                        .toList()
-                        .containsAll(brokers));
+                && routes.stream()
+                        .allMatch(route -> route.stream()
+                                .flatMap(found -> found.queues().stream())
+                                .filter(data -> data.readQueues() == queues)
+                                .map(QueueData::brokerName)
+                                .toList()
+                                .containsAll(brokers));
     }
 }

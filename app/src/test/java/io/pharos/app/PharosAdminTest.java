@@ -76,7 +76,8 @@ class PharosAdminTest {
                                 new TopicDescription.Queue("b", 0, 0, 0),
                                 new TopicDescription.Queue("b", 1, 0, 0)),
                         Map.of("dedup.window", "10m", "reserve.time", "1000")));
-        assertFails(INCOMPLETE, "already exists with 2 read", () -> admin.topics().create("orders", 3));
+        assertFails(
+                INCOMPLETE, "already exists with 2 read", () -> admin.topics().create("orders", 3));
         assertFails(REJECTED, "would hide messages", () -> admin.topics().addQueues("orders", 1));
 
         admin.topics().delete("orders");
@@ -143,8 +144,10 @@ class PharosAdminTest {
         cluster.stopBroker("b");
 
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertFails(INCOMPLETE, "b: has no registered replica", () -> admin.groups()
-                        .describe("billing")));
+                .untilAsserted(() -> assertFails(
+                        INCOMPLETE,
+                        "b: has no registered replica",
+                        () -> admin.groups().describe("billing")));
         assertFails(INCOMPLETE, "retiredBroker", () -> admin.topics().create("orders", 1));
 
         PharosAdmin withoutB = connect(builder().retiredBroker("b"));
@@ -183,7 +186,8 @@ class PharosAdminTest {
         assertFails(INVALID_ARGUMENT, "several clusters", () -> admin.topics().create("orders", 1));
         connect(builder().cluster("west")).topics().create("orders", 1);
 
-        assertThat(admin.topics().describe("orders").queues()).containsExactly(new TopicDescription.Queue("b", 0, 0, 0));
+        assertThat(admin.topics().describe("orders").queues())
+                .containsExactly(new TopicDescription.Queue("b", 0, 0, 0));
     }
 
     @Test
@@ -196,7 +200,8 @@ class PharosAdminTest {
         Path file = Files.writeString(
                 directory.resolve("admin.json"),
                 "{\"credentials\": [{\"accessKey\": \"admin\", \"secretKey\": \"secret\"}]}");
-        String signed = " --credentials " + Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        String signed =
+                " --credentials " + Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         cluster.ok("user create shop" + signed);
         cluster.ok("acl grant shop Sub Topic:orders Topic:kept Group:billing" + signed);
         assertFails(INCOMPLETE, "code 16", () -> admin.topics().create("orders", 1));

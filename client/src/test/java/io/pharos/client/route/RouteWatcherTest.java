@@ -162,7 +162,8 @@ class RouteWatcherTest {
         RouteWatcher watcher = watcher(first, second);
         watcher.watch("orders");
         scheduler.advance(Duration.ofSeconds(60));
-        assertThat(first.takeRequests()).containsExactly("watch {orders=Optional.empty}", "watch {}", "watch {}", "watch {}");
+        assertThat(first.takeRequests())
+                .containsExactly("watch {orders=Optional.empty}", "watch {}", "watch {}", "watch {}");
         first.mode = FakeServer.Mode.SILENT;
         second.set("orders", "b");
         scheduler.advance(Duration.ofSeconds(20 + 3).plus(LONGEST_RECONNECT));
@@ -289,7 +290,8 @@ class RouteWatcherTest {
         watcher.watch("orders");
         assertThat(changes()).containsExactly("orders a");
         scheduler.advance(Duration.ofSeconds(30));
-        assertThat(first.takeRequests()).containsExactly("watch refused", "unwatch", "105 orders", "105 orders first-1");
+        assertThat(first.takeRequests())
+                .containsExactly("watch refused", "unwatch", "105 orders", "105 orders first-1");
         first.set("orders", "b");
         scheduler.advance(Duration.ofSeconds(30));
         assertThat(changes()).containsExactly("orders b");

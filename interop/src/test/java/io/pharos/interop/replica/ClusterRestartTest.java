@@ -71,9 +71,7 @@ class ClusterRestartTest {
         // Our client cannot change its list, so it knows the future addresses too.
         try (MixedLoad load = new MixedLoad(inspector, String.join(";", nameServers))) {
             load.addApacheClients(
-                    lab,
-                    String.join(";", nameServers.subList(0, MACHINES)),
-                    String.join(";", grpc.get("broker-a")));
+                    lab, String.join(";", nameServers.subList(0, MACHINES)), String.join(";", grpc.get("broker-a")));
             restart(load, "ours and Apache's");
             assertThat(restarted).containsExactlyInAnyOrderElementsOf(servers.keySet());
             for (int old = 0; old < REPLACED; old++) {
@@ -190,7 +188,13 @@ class ClusterRestartTest {
         servers.put(
                 address,
                 new Server(
-                        lab, List.of(), build, command, address, directory.resolve(address.replace(':', '-')), settings));
+                        lab,
+                        List.of(),
+                        build,
+                        command,
+                        address,
+                        directory.resolve(address.replace(':', '-')),
+                        settings));
     }
 
     private String run(int firstNameServer, String line) throws Exception {

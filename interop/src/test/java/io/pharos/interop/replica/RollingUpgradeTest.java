@@ -181,7 +181,8 @@ class RollingUpgradeTest {
     }
 
     private void startNameServer(String... settings) {
-        nameServer = new Server(lab, List.of(), previous, "nameserver", routes, directory.resolve("n"), List.of(settings));
+        nameServer =
+                new Server(lab, List.of(), previous, "nameserver", routes, directory.resolve("n"), List.of(settings));
     }
 
     private Server startBroker(String... settings) {
@@ -193,8 +194,8 @@ class RollingUpgradeTest {
                                 "timerPrecisionMs=100"),
                         Stream.of(settings))
                 .toList();
-        Server broker =
-                new Server(lab, List.of(), previous, "broker", newAddress(), directory.resolve("b" + brokers.size()), all);
+        Server broker = new Server(
+                lab, List.of(), previous, "broker", newAddress(), directory.resolve("b" + brokers.size()), all);
         brokers.add(broker);
         return broker;
     }

@@ -82,7 +82,8 @@ class StandaloneClusterTest {
     }
 
     private ChildJvm standalone(String... more) {
-        List<String> arguments = new ArrayList<>(List.of("standalone", "--replicas", "3", "--data", directory.toString()));
+        List<String> arguments =
+                new ArrayList<>(List.of("standalone", "--replicas", "3", "--data", directory.toString()));
         arguments.addAll(List.of("--port", Integer.toString(base), "--broker-port", Integer.toString(base + 34)));
         for (String setting : List.of(
                 "metricsPort=0",

@@ -4,7 +4,6 @@ import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.Scope;
-import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
@@ -180,7 +179,10 @@ public final class TopicCommand extends CommandGroup {
             warnOfDeadGroups(new Scope(cluster, List.of()));
             confirm("delete topic " + topic + " and its messages on " + brokers
                     + (keepRights ? "" : ", with its quota and users' rights on it"));
-            return output().outcomes(keepRights ? topics.delete(cluster, topic) : NameCleanup.deleteTopic(admin(), cluster, topic));
+            return output().outcomes(
+                            keepRights
+                                    ? topics.delete(cluster, topic)
+                                    : NameCleanup.deleteTopic(admin(), cluster, topic));
         }
     }
 }
