@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class DueTest {
+class PendingTopicsTest {
     private static final PendingTopics ONE = PendingTopics.topic("one");
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a restarted broker whose consumers reconnect one after the other. */
-class ReturningTest {
+class RestoredMembersTest {
     private static final Subscription ALL = Subscription.toTags("t", "*", 1);
 
     private final ClientWorld world = new ClientWorld();
