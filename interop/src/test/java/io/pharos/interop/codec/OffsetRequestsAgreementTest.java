@@ -104,7 +104,7 @@ class OffsetRequestsAgreementTest {
     }
 
     @ParameterizedTest
-    @MethodSource("answers")
+    @MethodSource("responses")
     void apacheReadsOurResponses(ExtFields response, Class<? extends CommandCustomHeader> theirs) throws Exception {
         for (SerializeType type : SerializeType.values()) {
             assertThat(Headers.fields(Headers.readByThem(response, theirs, type)))
