@@ -16,11 +16,10 @@ import io.pharos.interop.peer.Sender;
 import io.pharos.protocol.message.MessageRecord;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -35,11 +34,12 @@ final class MixedLoad implements AutoCloseable {
 
     private final Inspector inspector;
     private final PharosClient client;
-    private final List<Load> loads = new ArrayList<>();
+    private final Map<String, Load> loads = new HashMap<>();
     private final Deliveries deliveries = new Deliveries();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicLong longestNanos = new AtomicLong();
     private final Map<String, Integer> orderedKeys = new HashMap<>();
+    private final Map<String, Long> lastUnordered = new HashMap<>();
     private Runnable collect = () -> {};
     private Consumer<String> apacheNameServers = addresses -> {};
 
@@ -121,6 +121,11 @@ final class MixedLoad implements AutoCloseable {
         apacheNameServers.accept(addresses);
     }
 
+    /** The gRPC messages that have been sent so far must still be delivered, but may be in any queue. */
+    void checkGrpcOrderFromNow() {
+        lastUnordered.put("grpc-ordered", loads.get("grpc-ordered").acknowledged());
+    }
+
     /** Sends message 0 until it is stored, because a new topic reaches the name servers after its creation. */
     private static void awaitRoute(Sender sender, String topic) {
         Inspector.eventually("a route for " + topic).until(() -> {
@@ -154,7 +159,7 @@ final class MixedLoad implements AutoCloseable {
                 deliveries.check();
             }
         };
-        loads.add(load);
+        loads.put(topic, load);
         load.resume();
         Inspector.eventually("sends to " + topic).until(() -> load.acknowledged() > 5);
     }
@@ -165,7 +170,7 @@ final class MixedLoad implements AutoCloseable {
     }
 
     long sends() {
-        return loads.stream().mapToLong(Load::acknowledged).sum();
+        return loads.values().stream().mapToLong(Load::acknowledged).sum();
     }
 
     List<String> failures() {
@@ -175,7 +180,7 @@ final class MixedLoad implements AutoCloseable {
 
     /** Stops sending, and checks the deliveries and the order in the logs of one replica of each group. */
     void verify(List<String> brokers) throws InterruptedException {
-        for (Load load : loads) {
+        for (Load load : loads.values()) {
             load.pause();
         }
         assertThat(failures()).isEmpty();
@@ -184,14 +189,18 @@ final class MixedLoad implements AutoCloseable {
             deliveries.check();
         });
         orderedKeys.forEach((topic, keys) -> {
-            Map<Long, Set<String>> queues = new HashMap<>();
+            Map<Long, Map<String, LongSummaryStatistics>> queues = new HashMap<>();
             Map<Long, Set<Long>> numbers = new HashMap<>();
             for (String broker : brokers) {
                 for (MessageRecord record : inspector.records(broker, topic)) {
                     long number = Long.parseLong(
                             UTF_8.decode(record.body()).toString().strip());
-                    queues.computeIfAbsent(number % keys, key -> new HashSet<>())
-                            .add(broker + "/" + record.queueId());
+                    if (number <= lastUnordered.getOrDefault(topic, -1L)) {
+                        continue;
+                    }
+                    queues.computeIfAbsent(number % keys, key -> new HashMap<>())
+                            .computeIfAbsent(broker + "/" + record.queueId(), queue -> new LongSummaryStatistics())
+                            .accept(number);
                     numbers.computeIfAbsent(number % keys, key -> new LinkedHashSet<>())
                             .add(number);
                 }
@@ -208,7 +217,7 @@ final class MixedLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        loads.forEach(Load::close);
+        loads.values().forEach(Load::close);
         client.close();
     }
 }
