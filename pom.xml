@@ -18,6 +18,7 @@
     <module>testkit</module>
     <module>remoting</module>
     <module>store</module>
+    <module>s3</module>
     <module>server</module>
     <module>controller</module>
     <module>nameserver</module>
@@ -172,6 +173,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

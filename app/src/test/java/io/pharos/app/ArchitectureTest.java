@@ -35,6 +35,7 @@ class ArchitectureTest {
                 "protocol",
                 "remoting",
                 "store",
+                "s3",
                 "server",
                 "nameserver",
                 "broker",
@@ -61,6 +62,8 @@ class ArchitectureTest {
                 .definedBy("io.pharos.remoting..")
                 .layer("store")
                 .definedBy("io.pharos.store..")
+                .layer("s3")
+                .definedBy("io.pharos.s3..")
                 .layer("server")
                 .definedBy("io.pharos.server..")
                 .layer("controller")
@@ -87,6 +90,10 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers("base", "protocol")
                 .whereLayer("store")
                 .mayOnlyAccessLayers("base", "protocol")
+                .whereLayer("s3")
+                .mayOnlyAccessLayers("base", "protocol", "store")
+                .whereLayer("s3")
+                .mayNotBeAccessedByAnyLayer()
                 .whereLayer("server")
                 .mayOnlyAccessLayers("base", "protocol", "remoting")
                 .whereLayer("controller")
@@ -152,6 +159,17 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyTheS3ModuleKnowsTheAwsSdk() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.pharos.s3..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("software.amazon..")
                 .check(CLASSES);
     }
 

@@ -98,7 +98,7 @@ class ArchiveTest {
         assertThat(installation.file("NOTICE")).content().contains("AWS SDK for Java");
         assertThat(installation.file("lib/classpath"))
                 .content()
-                .contains("lib/s3-", "lib/url-connection-client-")
+                .contains("lib/pharos-s3-", "lib/s3-", "lib/url-connection-client-")
                 .doesNotContain("netty-nio-client");
     }
 

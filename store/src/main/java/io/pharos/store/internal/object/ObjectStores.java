@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.ServiceLoader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Opens object stores by URL. The AWS SDK is loaded only for an {@code s3} URL. Errors never repeat a rejected URL, which may hold a password. */
+/** Opens object stores by URL. Only an {@code s3} URL needs the module {@code pharos-s3}. Errors never repeat a rejected URL, which may hold a password. */
 public final class ObjectStores {
     private static final String FILE = "file://";
     private static final Pattern S3 = Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/(.*?))?/?");
@@ -18,12 +19,13 @@ public final class ObjectStores {
      * Opens {@code file:///DIRECTORY}, which is created if it is missing, or {@code s3://BUCKET/PREFIX}, without a request.
      *
      * @throws IllegalArgumentException as {@link #check}
+     * @throws IOException also for a bucket, if {@code pharos-s3} is not on the class path
      */
     public static ObjectStore open(String url, S3Settings settings) throws IOException {
         check(url, settings);
         Matcher s3 = S3.matcher(url);
         return s3.matches()
-                ? S3ObjectStore.open(s3.group(1), prefix(s3), settings)
+                ? s3Backend().open(s3.group(1), prefix(s3), settings)
                 : DirectoryObjectStore.open(directory(url));
     }
 
@@ -91,6 +93,13 @@ public final class ObjectStores {
                     + " tieredS3AccessKey and tieredS3SecretKey, or the variables AWS_ACCESS_KEY_ID and"
                     + " AWS_SECRET_ACCESS_KEY, or tieredS3SdkDefaults=true to use the machine's role");
         }
+    }
+
+    private static S3Backend s3Backend() throws IOException {
+        return ServiceLoader.load(S3Backend.class, S3Backend.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IOException("the second tier cannot be opened: an s3:// URL needs the S3 module,"
+                        + " which is not on the class path; add the dependency io.pharos:pharos-s3"));
     }
 
     private static boolean isEndpoint(String endpoint) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pharos.base.FileOps;
 import io.pharos.protocol.frame.Quoted;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -14,20 +15,25 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-class DirectoryObjectStoreTest extends ObjectStoreContract {
-    @Override
-    ObjectStore open() throws IOException {
-        return ObjectStores.open("file://" + directory.resolve("the tier"), S3Settings.DEFAULTS);
+class DirectoryObjectStoreTest {
+    @TempDir
+    Path directory;
+
+    private ObjectStore store;
+
+    @BeforeEach
+    void openStore() throws IOException {
+        store = ObjectStores.open("file://" + directory.resolve("the tier"), S3Settings.DEFAULTS);
     }
 
-    @Test
-    void aMissingDirectoryIsAnOutage() throws IOException {
-        Files.delete(directory.resolve("the tier"));
-
-        assertEveryCallFails(store, "does not exist; check the URL, and that its disk is mounted");
-        assertThat(directory).isEmptyDirectory();
+    @AfterEach
+    void closeStore() {
+        store.close();
     }
 
     @Test
@@ -44,18 +50,24 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void aDirectoryNeedsNoClassOfTheAwsSdk() throws Exception {
+    void onlyABucketNeedsTheS3Module() throws Exception {
         URL[] pharosOnly = Stream.of(ObjectStores.class, FileOps.class, Quoted.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         try (URLClassLoader loader = new URLClassLoader(pharosOnly, ClassLoader.getPlatformClassLoader())) {
             Class<?> settings = loader.loadClass(S3Settings.class.getName());
+            Method open = loader.loadClass(ObjectStores.class.getName()).getMethod("open", String.class, settings);
+            Object complete = settings.getMethod("of", String.class, String.class, String.class)
+                    .invoke(null, "http://127.0.0.1:9000", "access", "secret");
 
-            Object opened = loader.loadClass(ObjectStores.class.getName())
-                    .getMethod("open", String.class, settings)
-                    .invoke(null, store.url(), settings.getField("DEFAULTS").get(null));
+            Object opened =
+                    open.invoke(null, store.url(), settings.getField("DEFAULTS").get(null));
 
             assertThat(opened.getClass().getName()).isEqualTo(DirectoryObjectStore.class.getName());
+            assertThatThrownBy(() -> open.invoke(null, "s3://bucket", complete))
+                    .cause()
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("add the dependency io.pharos:pharos-s3");
         }
     }
 

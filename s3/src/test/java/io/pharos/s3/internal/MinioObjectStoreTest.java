@@ -1,9 +1,12 @@
-package io.pharos.store.internal.object;
+package io.pharos.s3.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.internal.object.S3Settings;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Minio;
 import java.io.IOException;

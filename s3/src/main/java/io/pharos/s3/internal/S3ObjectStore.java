@@ -1,5 +1,10 @@
-package io.pharos.store.internal.object;
+package io.pharos.s3.internal;
 
+import io.pharos.store.internal.object.NoSuchObjectException;
+import io.pharos.store.internal.object.ObjectInfo;
+import io.pharos.store.internal.object.ObjectKeys;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.S3Settings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

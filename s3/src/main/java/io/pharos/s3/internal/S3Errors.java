@@ -1,4 +1,4 @@
-package io.pharos.store.internal.object;
+package io.pharos.s3.internal;
 
 import io.pharos.protocol.frame.Quoted;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.pharos.store.internal.object;
+package io.pharos.s3.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.internal.object.S3Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,8 +1,11 @@
-package io.pharos.store.internal.object;
+package io.pharos.s3.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.store.internal.object.NoSuchObjectException;
+import io.pharos.store.internal.object.ObjectInfo;
+import io.pharos.store.internal.object.ObjectStore;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
-package io.pharos.store.internal.object;
+package io.pharos.s3.internal;
 
+import io.pharos.store.internal.object.S3Settings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.pharos.store.internal.object;
+package io.pharos.s3.internal;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,5 @@
+/** The second tier in an S3 bucket, on the AWS SDK. */
+@NullMarked
+package io.pharos.s3.internal;
+
+import org.jspecify.annotations.NullMarked;
