@@ -22,6 +22,7 @@
     <module>server</module>
     <module>controller</module>
     <module>nameserver</module>
+    <module>broker-core</module>
     <module>broker</module>
     <module>client</module>
     <module>grpc</module>
@@ -193,6 +194,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-nameserver</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-broker-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -436,6 +442,12 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <!-- For @GuardedBy. Ratis's shaded classes carry these annotations too; without them the compiler warns. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
+      <artifactId>pharos-broker-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
       <artifactId>pharos-remoting</artifactId>
     </dependency>
     <dependency>

@@ -11,13 +11,6 @@
   <artifactId>pharos-controller</artifactId>
 
   <dependencies>
-    <!-- Ratis's shaded classes carry these annotations; without them the compiler warns. -->
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <version>${errorprone.version}</version>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-server</artifactId>

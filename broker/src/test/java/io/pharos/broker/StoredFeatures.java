@@ -15,6 +15,7 @@ import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.tier.internal.PendingRestore;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.feature.TopicsFeature;
 import io.pharos.remoting.LogLimiter;
@@ -40,7 +41,7 @@ final class StoredFeatures {
         FeatureContext context = context(config, never, clock);
         Arrivals arrivals = new Arrivals();
         threads = BrokerThreads.start(config.get(), clock);
-        storage = new StorageFeature(config, arrivals, never, never, clock);
+        storage = new StorageFeature(config, new PendingRestore(), arrivals, never, never, clock);
         assembly = new Assembly(
                 config, storage, Broker.access(config.get(), never, clock).rules(), threads, arrivals);
         topics = assembly.add(new TopicsFeature(context, storage));

@@ -1,7 +1,7 @@
 package io.pharos.broker.access.internal;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.failover.internal.RelayedConnection;
+import io.pharos.broker.request.internal.RelayedConnection;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;

@@ -3,6 +3,7 @@ package io.pharos.broker.failover.internal;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.replication.internal.SlaveProofs;
+import io.pharos.broker.request.internal.RelayedConnection;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.frame.Command;

@@ -3,6 +3,7 @@ package io.pharos.broker.tier.internal;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.storage.internal.StoreRestore;
 import io.pharos.store.MessageStore;
 import io.pharos.store.ReadLimits;
 import io.pharos.store.StoreRefused;
@@ -19,16 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Completes a {@link Restore} at a broker's first start, when the size of its segments is known. Each step can be repeated. */
-public final class PendingRestore {
+public final class PendingRestore implements StoreRestore {
     static final String DIRECTORY = "restore";
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingRestore.class);
     private static final String REASON = "the broker is being restored; send to another broker";
 
-    private PendingRestore() {}
-
-    /** Before the store is opened: starts the empty log after the backup's, and each queue at its end. */
-    public static void prepareLog(StoreSettings settings, Clock clock) throws IOException {
+    @Override
+    public void prepareLog(StoreSettings settings, Clock clock) throws IOException {
         Path directory = settings.root().resolve(DIRECTORY);
         if (Files.exists(directory.resolveSibling(DIRECTORY + ".partial"))) {
             throw new IOException("a restore into " + settings.root()
@@ -48,8 +47,8 @@ public final class PendingRestore {
         }
     }
 
-    /** After the state log has started: installs the backup's state. */
-    public static void install(MessageStore store, StateLog state) throws IOException {
+    @Override
+    public void install(MessageStore store, StateLog state) throws IOException {
         Path directory = store.settings().root().resolve(DIRECTORY);
         if (!Files.exists(directory)) {
             return;

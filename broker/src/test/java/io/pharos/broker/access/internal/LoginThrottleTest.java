@@ -2,7 +2,7 @@ package io.pharos.broker.access.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.failover.internal.RelayedConnection;
+import io.pharos.broker.request.internal.RelayedConnection;
 import io.pharos.remoting.Connection;
 import io.pharos.testkit.ManualClock;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
 import io.pharos.broker.cluster.internal.ClusterClient;
-import io.pharos.broker.failover.internal.RelayedConnection;
+import io.pharos.broker.request.internal.RelayedConnection;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;

@@ -5,6 +5,7 @@ import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
 
 import io.pharos.broker.client.Clients;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.feature.internal.Contributions;
@@ -14,9 +15,11 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.handler.Deletions;
 import io.pharos.broker.handler.GroupHandlers;
+import io.pharos.broker.handler.MessageHandlers;
 import io.pharos.broker.handler.RelayHandlers;
 import io.pharos.broker.handler.RuntimeHandlers;
 import io.pharos.broker.handler.RuntimeInfo;
+import io.pharos.broker.handler.StatsHandlers;
 import io.pharos.broker.handler.StoreHandlers;
 import io.pharos.broker.handler.TopicHandlers;
 import io.pharos.broker.offset.Offsets;
@@ -46,10 +49,14 @@ import io.pharos.protocol.broker.GetSystemTopics;
 import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.QueryConsumeQueue;
+import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
+import io.pharos.protocol.broker.ViewBrokerStatsData;
+import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.access.AccessRules;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** The requests by which operators manage topics and groups, and inspect the broker and its clients. */
@@ -108,6 +115,21 @@ public record AdministrationFeature(
                 .enter(table, admin);
         RuntimeInfo runtime = new RuntimeInfo(statistics, storage.store(), admin, delayed::offsets, context.clock());
         new RuntimeHandlers(runtime, broker.collectedRuntimeInfo()).enter(table, storage.afterCatchUp(admin));
+        new StatsHandlers(statistics).enter(broker.requests(query(ViewBrokerStatsData.SPEC)), admin);
+        new MessageHandlers(storage.store(), () -> context.config().get().whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
+                .enter(messageRequests(broker), admin);
+    }
+
+    private static RequestTable.Builder messageRequests(Contributions broker) {
+        return broker.requests(
+                client(QueryMessage.SPEC, Action.SUB)
+                        .or(Action.GET)
+                        .onTopic(QueryMessage::topic)
+                        .onAnyReplica(),
+                query(ViewMessageById.SPEC)
+                        .or(Action.SUB)
+                        .on(request -> List.of())
+                        .onRecord(ViewMessageById::offset));
     }
 
     private RequestTable.Builder topicRequests(Contributions broker) {

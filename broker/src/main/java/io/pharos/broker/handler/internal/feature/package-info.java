@@ -1,4 +1,4 @@
-/** Plugs administration into a broker. */
+/** Plugs administration into a broker: topics, groups, progress, messages and settings. */
 @NullMarked
 package io.pharos.broker.handler.internal.feature;
 

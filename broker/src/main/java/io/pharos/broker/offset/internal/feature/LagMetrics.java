@@ -99,7 +99,7 @@ record LagMetrics(
                                                 topic,
                                                 group,
                                                 BrokerMetrics.isRetry(topic),
-                                                BrokerMetrics.isSystem(topics, topic, group)));
+                                                BrokerMetrics.isSystem(topics.isSystem(topic), group)));
                             }
                         }
                     }

@@ -49,7 +49,7 @@ record MessageMetrics(BrokerMetrics metrics, Statistics statistics, Topics topic
                                 metrics.values(
                                         topic,
                                         String.valueOf(group),
-                                        BrokerMetrics.isSystem(topics, topic, String.valueOf(group)),
+                                        BrokerMetrics.isSystem(topics.isSystem(topic), String.valueOf(group)),
                                         BrokerMetrics.isRetry(topic)))));
         metrics.server()
                 .counters(
@@ -61,7 +61,7 @@ record MessageMetrics(BrokerMetrics metrics, Statistics statistics, Topics topic
                                 metrics.values(
                                         topic,
                                         String.valueOf(group),
-                                        BrokerMetrics.isSystem(topics, topic, String.valueOf(group)),
+                                        BrokerMetrics.isSystem(topics.isSystem(topic), String.valueOf(group)),
                                         BrokerMetrics.isRetry(topic)))));
         metrics.server()
                 .counters(
@@ -73,7 +73,7 @@ record MessageMetrics(BrokerMetrics metrics, Statistics statistics, Topics topic
                                 metrics.values(
                                         topic,
                                         String.valueOf(group),
-                                        BrokerMetrics.isSystem(topics, topic, String.valueOf(group))))));
+                                        BrokerMetrics.isSystem(topics.isSystem(topic), String.valueOf(group))))));
     }
 
     private HistogramSnapshot messageSizes(List<String> labels) {
@@ -92,6 +92,7 @@ record MessageMetrics(BrokerMetrics metrics, Statistics statistics, Topics topic
     }
 
     private String[] valuesOf(IncomingMessages.Series series) {
-        return metrics.values(series.topic(), series.type(), BrokerMetrics.isSystem(topics, series.topic(), ""));
+        return metrics.values(
+                series.topic(), series.type(), BrokerMetrics.isSystem(topics.isSystem(series.topic()), ""));
     }
 }

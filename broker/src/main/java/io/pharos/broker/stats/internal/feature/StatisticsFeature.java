@@ -1,19 +1,14 @@
 package io.pharos.broker.stats.internal.feature;
 
-import static io.pharos.broker.request.internal.RequestDescriptor.query;
-
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
-import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.group.Groups;
-import io.pharos.broker.handler.StatsHandlers;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.topic.Topics;
-import io.pharos.protocol.broker.ViewBrokerStatsData;
 
 /** Counts the messages of topics and groups. */
 public final class StatisticsFeature implements Feature {
@@ -38,7 +33,6 @@ public final class StatisticsFeature implements Feature {
 
     @Override
     public void contribute(Contributions broker) {
-        new StatsHandlers(statistics).enter(broker.requests(query(ViewBrokerStatsData.SPEC)), broker.pool(Pool.ADMIN));
         broker.observe(statistics.sendTimes());
         broker.metrics(metrics -> new MessageMetrics(metrics, statistics, topics).register());
         broker.onStart(() -> statistics.start(timer));

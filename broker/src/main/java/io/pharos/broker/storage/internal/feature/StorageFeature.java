@@ -1,8 +1,5 @@
 package io.pharos.broker.storage.internal.feature;
 
-import static io.pharos.broker.request.internal.RequestDescriptor.client;
-import static io.pharos.broker.request.internal.RequestDescriptor.query;
-
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
@@ -12,11 +9,8 @@ import io.pharos.broker.config.LiveSettings;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
-import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
-import io.pharos.broker.handler.MessageHandlers;
-import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.role.internal.Role;
@@ -24,14 +18,11 @@ import io.pharos.broker.schedule.internal.WorkLoop;
 import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.storage.internal.StoreRestore;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
-import io.pharos.broker.tier.internal.PendingRestore;
-import io.pharos.protocol.broker.QueryMessage;
-import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.Exchange;
-import io.pharos.remoting.RequestTable;
 import io.pharos.store.ArrivalListener;
 import io.pharos.store.MessageStore;
 import io.pharos.store.ReadLimits;
@@ -39,7 +30,6 @@ import io.pharos.store.StoreSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -57,6 +47,7 @@ public final class StorageFeature implements Feature {
     private static final int CATCH_UP_MILLIS = 500;
 
     private final LiveConfig config;
+    private final StoreRestore restore;
     private final Scheduler snapshots;
     private final Clock clock;
     private final MessageStore store;
@@ -72,9 +63,15 @@ public final class StorageFeature implements Feature {
      * @throws IOException of one line that names what cannot be used, and the remedy
      */
     public StorageFeature(
-            LiveConfig config, ArrivalListener arrivals, Scheduler delaying, Scheduler snapshots, Clock clock)
+            LiveConfig config,
+            StoreRestore restore,
+            ArrivalListener arrivals,
+            Scheduler delaying,
+            Scheduler snapshots,
+            Clock clock)
             throws IOException {
         this.config = config;
+        this.restore = restore;
         this.snapshots = snapshots;
         this.clock = clock;
         BrokerConfig start = config.get();
@@ -82,6 +79,7 @@ public final class StorageFeature implements Feature {
                 start.place(BrokerKeys.STORE_PATH_ROOT_DIR),
                 start.place(BrokerKeys.STORE_PATH_COMMIT_LOG),
                 start.get(BrokerKeys.FORCE_STORE_TAKEOVER));
+        restore.prepareLog(StoreSetup.of(start), clock);
         store = openStore(start, config.live(), arrivals, clock);
         state = new StateLog(store, start.configFolder().resolve("state"), FileOps.system(), clock);
         scheduler = new WorkLoop(delaying, clock, state::applied);
@@ -91,7 +89,6 @@ public final class StorageFeature implements Feature {
             throws IOException {
         StoreSettings settings = StoreSetup.of(config);
         ReadLimits limits = StoreSetup.limits(config);
-        PendingRestore.prepareLog(settings, clock);
         if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
             return MessageStore.openUnconfirmed(
                     settings, live.retention(), limits, StoreSetup.pageCacheBytes(config), clock, arrivals);
@@ -106,17 +103,6 @@ public final class StorageFeature implements Feature {
 
     @Override
     public void contribute(Contributions broker) {
-        RequestTable.Builder table = broker.requests(
-                client(QueryMessage.SPEC, Action.SUB)
-                        .or(Action.GET)
-                        .onTopic(QueryMessage::topic)
-                        .onAnyReplica(),
-                query(ViewMessageById.SPEC)
-                        .or(Action.SUB)
-                        .on(request -> List.of())
-                        .onRecord(ViewMessageById::offset));
-        new MessageHandlers(store, () -> config.get().whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
-                .enter(table, broker.pool(Pool.ADMIN));
         broker.stage(
                 Stage.ROLE,
                 request -> request.servedBy() == RequestDescriptor.ServedBy.MASTER ? this::refuseOnSlave : null);
@@ -129,7 +115,7 @@ public final class StorageFeature implements Feature {
             // Last, so that scheduled work starts after the services that it calls.
             role.register(scheduler);
             state.start();
-            PendingRestore.install(store, state);
+            restore.install(store, state);
         });
         broker.onStart(() -> snapshots.every(SNAPSHOT_CHECK, this::writeSnapshots));
         broker.onStop(StopStage.FINISH, this::closeState);

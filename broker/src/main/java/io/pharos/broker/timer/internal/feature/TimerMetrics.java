@@ -2,7 +2,7 @@ package io.pharos.broker.timer.internal.feature;
 
 import io.pharos.base.Scheduler;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
-import io.pharos.broker.metrics.internal.TopicMetrics;
+import io.pharos.broker.topic.internal.metrics.TopicMetrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,115 @@
+package io.pharos.broker.consumer.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.pull.PullHandlers;
+import io.pharos.broker.pull.PullRules;
+import io.pharos.broker.pull.PullSettings;
+import io.pharos.broker.pull.Pulling;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.store.MessageStore;
+import java.util.concurrent.Executor;
+
+/** Pulls, with their long polls and filters. */
+public final class PullFeature implements Feature {
+    private static final int MAX_WAITING_PULLS = 200_000;
+
+    private final Scheduler timer;
+    private final SqlFilters filters;
+    private final Pulling pulling;
+
+    /**
+     * Creates the feature.
+     *
+     * @param reading waits for the disk
+     * @param filtering compiles and evaluates SQL92 filters
+     */
+    public PullFeature(
+            FeatureContext context,
+            MessageStore store,
+            LongPolls polls,
+            Topics topics,
+            Offsets offsets,
+            ClientsFeature clients,
+            Statistics statistics,
+            Executor reading,
+            Executor filtering) {
+        LiveConfig config = context.config();
+        timer = context.timer();
+        filters = new SqlFilters(filtering, context.clock());
+        PullSettings settings = settings(config.get());
+        pulling = new Pulling(
+                store,
+                new PullRules(
+                        config.get().get(BrokerKeys.BROKER_NAME),
+                        config.permission()::isReadable,
+                        topics::find,
+                        clients.rules(),
+                        settings),
+                new PulledOffsets(
+                        offsets, clients.registry(), clients.stuck(), context.logLimiter(), clients.rules()::exists),
+                settings,
+                context.clock(),
+                statistics,
+                reading,
+                filters,
+                polls);
+        configure(config.get());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        new PullHandlers(pulling).enter(broker.requests(describe(PullMessage.SPEC), describe(PullMessage.LITE)));
+
+        broker.onConfigure(this::configure);
+        broker.metrics(metrics ->
+                metrics.server().gauge("pharos_held_pulls", "Pulls that wait for messages.", pulling::waiting));
+        broker.onStart(() -> pulling.start(timer));
+        broker.onStop(StopStage.RELEASE, report -> pulling.releaseAll());
+    }
+
+    private static RequestDescriptor<PullMessage> describe(RequestSpec<PullMessage> spec) {
+        return client(spec, Action.SUB)
+                .on(PullMessage::consumerGroup, PullMessage::topic)
+                .waiting()
+                .onAnyReplica();
+    }
+
+    private void configure(BrokerConfig config) {
+        pulling.configure(settings(config));
+        filters.configure(config.get(BrokerKeys.ENABLE_PROPERTY_FILTER), config.get(BrokerKeys.FILTER_SUPPORT_RETRY));
+    }
+
+    private static PullSettings settings(BrokerConfig config) {
+        return new PullSettings(
+                config.get(BrokerKeys.LONG_POLLING_ENABLE),
+                config.get(BrokerKeys.SHORT_POLLING_TIME_MILLS),
+                config.get(BrokerKeys.LITE_PULL_MESSAGE_ENABLE),
+                MAX_WAITING_PULLS);
+    }
+
+    public Pulling pulling() {
+        return pulling;
+    }
+
+    public SqlFilters filters() {
+        return filters;
+    }
+}

@@ -1,0 +1,66 @@
+package io.pharos.broker.handler.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.handler.ConfigHandlers;
+import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.replica.internal.feature.ReplicationFeature;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.settings.internal.GroupSettings;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.broker.GetBrokerConfig;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.route.Permission;
+import io.pharos.remoting.RequestTable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows and updates the configuration, and shares the updates with the group's other replicas. */
+public final class SettingsFeature implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsFeature.class);
+
+    private final LiveConfig config;
+    private final NameServers nameServers;
+    private final GroupSettings shared;
+
+    public SettingsFeature(
+            FeatureContext context, StateLog state, NameServers nameServers, ReplicationFeature replication) {
+        config = context.config();
+        this.nameServers = nameServers;
+        shared = new GroupSettings(
+                config.store(), state, context.backgroundExecutor(), replication.peers(), replication::masterAddress);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(shared);
+        broker.masterService(shared);
+        // A slave forwards the keys of the group, and applies those of its machine.
+        RequestTable.Builder table = broker.requests(
+                query(GetBrokerConfig.SPEC),
+                operator(UpdateBrokerConfig.SPEC, Action.UPDATE).onAnyReplica());
+        new ConfigHandlers(config.store(), shared, nameServers::announced).enter(table, broker.pool(Pool.ADMIN));
+        broker.metrics(metrics -> metrics.gauge(
+                "rocketmq_broker_permission",
+                "What the broker may be used for: 4 reading, 2 writing, 6 both.",
+                config.permission()::announced));
+        broker.onRecover(shared::enforceOrLog);
+        broker.onStart(this::warnIfReadOnly);
+    }
+
+    private void warnIfReadOnly() {
+        int permission = config.permission().announced();
+        if ((permission & Permission.WRITE) == 0) {
+            LOG.warn(
+                    "messages are refused because of brokerPermission permission=[{}] toTakeThem=[{}]",
+                    permission,
+                    "mqadmin updateBrokerConfig -b " + config.get().address() + " -k brokerPermission -v 6");
+        }
+    }
+}

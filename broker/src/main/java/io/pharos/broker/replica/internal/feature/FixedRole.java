@@ -1,0 +1,210 @@
+package io.pharos.broker.replica.internal.feature;
+
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.replication.internal.ClassicMaster;
+import io.pharos.broker.replication.internal.FixedAcks;
+import io.pharos.broker.replication.internal.FixedSlave;
+import io.pharos.broker.replication.internal.GroupDirectory;
+import io.pharos.broker.replication.internal.KnownSlaves;
+import io.pharos.broker.replication.internal.ReplicaContext;
+import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.RelayRequest;
+import io.pharos.remoting.ha.internal.HaListener;
+import io.pharos.server.config.ServerKeys;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A master or slave by {@code brokerRole}. */
+final class FixedRole implements RoleMode {
+    private static final Logger LOG = LoggerFactory.getLogger(FixedRole.class);
+    private static final Duration TABLE_POLL = Duration.ofSeconds(2);
+    private static final Duration REPAIR_PERIOD = Duration.ofSeconds(1);
+    private static final Duration CATCH_UP = Duration.ofSeconds(3);
+    private static final long STATUS_NANOS = Duration.ofMillis(40).toNanos();
+
+    /** Apache RocketMQ's slaves connect again every 5 s. */
+    private static final Duration REFUSAL_MEMORY = Duration.ofSeconds(12);
+
+    private final ReplicationFeature replication;
+    private final BrokerConfig config;
+    private final StorageFeature storage;
+    private final GroupDirectory directory;
+    private final FixedAcks acks;
+    private final @Nullable FixedSlave slave;
+    private volatile ReplicationStatus masterStatus;
+    private long statusNanos;
+    private long refusals;
+    private boolean refusing;
+    private @Nullable HaListener listener;
+
+    FixedRole(ReplicationFeature replication, KnownSlaves known) {
+        this.replication = replication;
+        config = replication.config.get();
+        storage = replication.storage;
+        ReplicaContext context = replication.context;
+        directory = new GroupDirectory(context.peers(), replication.config, context.clock());
+        acks = new FixedAcks(config, context.log(), replication.sender);
+        storage.state().level().peers(known::all);
+        masterStatus = acks.status();
+        statusNanos = context.nowNanos();
+
+        slave = storage.store().fenced().isEmpty()
+                ? null
+                : new FixedSlave(
+                        context,
+                        config,
+                        directory,
+                        replication.snapshots,
+                        replication.tables,
+                        replication.nameServers::changed);
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        if (slave == null) {
+            replication.snapshots.abandon();
+            storage.state().lead();
+            replication.snapshots.markCurrent();
+            replication.loop.every(
+                    REPAIR_PERIOD, () -> replication.sender.repair().discardIfRequested());
+            replication.admission.onRefusal(host -> replication.context.execute(() -> refused(host)));
+            replication.sender.start(0, List.of(), this::slavesChanged);
+            slavesChanged();
+            storage.becomeMaster();
+        } else {
+            replication.snapshots.resume();
+        }
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.requests().onEventLoop(RelayRequest.SPEC, (request, exchange) -> {
+            throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "this broker is not in controller mode");
+        });
+    }
+
+    private void refused(String host) {
+        long number = ++refusals;
+        if (!refusing) {
+            LOG.warn("replication refused; if the caller is a slave, add it to haAllow host=[{}]", host);
+        }
+        setRefusing(host);
+        replication.context.later(REFUSAL_MEMORY, () -> {
+            if (number == refusals) {
+                setRefusing(null);
+            }
+        });
+    }
+
+    private void setRefusing(@Nullable String host) {
+        refusing = host != null;
+        acks.refusing(host);
+        slavesChanged();
+    }
+
+    private void slavesChanged() {
+        acks.update();
+        long now = replication.context.nowNanos();
+        // With sessions, the sender's tick calls again soon.
+        if (now - statusNanos > STATUS_NANOS || !replication.sender.hasSessions()) {
+            statusNanos = now;
+            masterStatus = acks.status();
+        }
+    }
+
+    @Override
+    public void start() {
+        if (slave != null) {
+            replication.nameServers.announce(config.get(ReplicationKeys.BROKER_ID), 0, null, slave::registered);
+            replication.polling.every(TABLE_POLL, slave::pollTables);
+            slave.start();
+        } else {
+            replication.nameServers.announce(0, 0, listen(), response -> {});
+        }
+    }
+
+    /** Opens the HA port and returns its address. Pharos slaves do not need it, so a taken port is no failure. */
+    private @Nullable String listen() {
+        int configured = config.whole(ReplicationKeys.HA_LISTEN_PORT);
+        int port = configured > 0 ? configured : config.whole(ServerKeys.LISTEN_PORT) + 1;
+        try {
+            listener = new HaListener(haBindAddress(), port);
+        } catch (IOException | IllegalArgumentException taken) {
+            LOG.warn("Apache RocketMQ slaves cannot connect reason=[{}]", taken.getMessage());
+            return null;
+        }
+        ReplicaContext context = replication.context;
+        ClassicMaster master = new ClassicMaster(
+                replication.loop, context.log(), replication.sender, replication.admission, directory, context.clock());
+        listener.start(Duration.ofMillis(config.get(ReplicationKeys.HA_TIMEOUT)), master::serve);
+        String host = config.get(ReplicationKeys.BROKER_IP2);
+        return (host.isBlank() ? config.get(BrokerKeys.BROKER_IP1) : host) + ":" + port;
+    }
+
+    /** A broker that is bound to the clients' network still serves its slaves on that of {@code brokerIP2}. */
+    private String haBindAddress() {
+        String bind = config.get(ServerKeys.BIND_ADDRESS);
+        String second = config.get(ReplicationKeys.BROKER_IP2);
+        if (second.isBlank() || second.equals(config.get(BrokerKeys.BROKER_IP1))) {
+            return bind;
+        }
+        try {
+            boolean local = NetworkInterface.getByInetAddress(InetAddress.getByName(second)) != null;
+            return local && !InetAddress.getByName(bind).isAnyLocalAddress() ? second : bind;
+        } catch (IOException onlyKnownToSlaves) {
+            return bind;
+        }
+    }
+
+    @Override
+    public List<String> members(long id) {
+        return directory.slaves();
+    }
+
+    @Override
+    public ReplicationStatus status() {
+        return slave == null ? masterStatus : slave.status();
+    }
+
+    /** A master that stops leaves its slaves with its whole log. */
+    @Override
+    public void finish(BooleanSupplier hasClients) {
+        if (masterStatus.inSyncSlaves() == 0) {
+            return;
+        }
+        replication.offsets.note();
+        storage.store().log().fence("the broker is stopping; send to another broker");
+        long end = storage.store().logEnd();
+        if (!replication.await(CATCH_UP, () -> masterStatus.lag(end) == 0)) {
+            LOG.warn("stopping before all slaves have the whole log lagBytes=[{}]", masterStatus.lag(end));
+        }
+    }
+
+    @Override
+    public void stop() {
+        if (slave != null) {
+            slave.stop();
+        }
+        if (listener != null) {
+            listener.close();
+        }
+        replication.context.execute(() -> {
+            replication.sender.stop();
+            // The last records must not wait for a slave, or the last snapshots would lack them.
+            acks.update();
+        });
+    }
+}

@@ -1,0 +1,27 @@
+package io.pharos.broker.stats.internal.feature;
+
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import java.util.List;
+
+/** Shows the use of the memory budget. */
+public record MemoryFeature(MemoryBudget budget) implements Feature {
+    @Override
+    public void contribute(Contributions broker) {
+        broker.metrics(metrics -> {
+            metrics.server()
+                    .gauge(
+                            "pharos_memory_budget_bytes",
+                            "Heap that the broker's tables may fill together.",
+                            budget::capacityBytes);
+            metrics.server()
+                    .gauges(
+                            "pharos_memory_used_bytes",
+                            "Estimated heap of each table in the memory budget.",
+                            List.of("table"),
+                            all -> budget.accounts()
+                                    .forEach(account -> all.call((double) account.usedBytes(), account.name())));
+        });
+    }
+}
