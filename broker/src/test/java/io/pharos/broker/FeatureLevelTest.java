@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
@@ -110,8 +110,8 @@ class FeatureLevelTest {
 
         connectSlave(Build.CURRENT);
         rig.advance(Duration.ofMinutes(11));
-        await().untilAsserted(
-                        () -> assertThat(rig.bodies(HalfMessages.DISCARD_TOPIC)).containsExactly("late"));
+        await().untilAsserted(() ->
+                assertThat(rig.bodies(TransactionFormat.DISCARD_TOPIC)).containsExactly("late"));
         assertThat(level()).isEqualTo(2);
         assertThat(commit("late", late).code()).isZero();
         assertThat(rig.bodies(TOPIC)).containsExactly("early", "late");

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
@@ -206,7 +206,7 @@ class TimedMessageTest {
             assertThat(response.remark()).contains(bad.getValue());
         }
         assertThat(rig.trySend("TBW102", "bad", "TIMER_DELAY_SEC=5").remark()).contains("system topic");
-        assertThat(rig.trySend(TimedMessages.TOPIC, "bad", "TIMER_OUT_MS=5").remark())
+        assertThat(rig.trySend(TimerFormat.TOPIC, "bad", "TIMER_OUT_MS=5").remark())
                 .contains("forbidden");
         assertThat(rig.ask(new RemoveTimers(List.of())).remark()).contains("read-only");
         assertThat(rig.stat(PENDING)).isZero();

@@ -7,7 +7,7 @@ import static io.pharos.protocol.message.SysFlag.ROLLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.ResumeCheckHalfMessage;
@@ -122,7 +122,7 @@ class TransactionTest {
                 .containsEntry("TAGS", "paid")
                 .doesNotContainKeys("TRAN_MSG", "REAL_TOPIC");
         assertThat(rig.stat(OPEN)).isZero();
-        assertThat(String.join("", rig.bodies(HalfMessages.OP_TOPIC))).isIn("0,1,", "1,0,");
+        assertThat(String.join("", rig.bodies(TransactionFormat.OP_TOPIC))).isIn("0,1,", "1,0,");
     }
 
     @Test
@@ -176,10 +176,10 @@ class TransactionTest {
         // A check that is not counted after an interval is sent again, which would postpone the discard.
         await().until(() -> open().get(0).checks() == 2);
         rig.advance(TIMEOUT);
-        rig.awaitBodies(HalfMessages.DISCARD_TOPIC, "slow");
+        rig.awaitBodies(TransactionFormat.DISCARD_TOPIC, "slow");
         await().until(() -> rig.stat(OPEN) == 0);
 
-        MessageRecord discarded = rig.records(HalfMessages.DISCARD_TOPIC).get(0);
+        MessageRecord discarded = rig.records(TransactionFormat.DISCARD_TOPIC).get(0);
         ResumeCheckHalfMessage resume =
                 new ResumeCheckHalfMessage(MessageId.text(discarded.storeHost(), discarded.physicalOffset()));
         assertThat(rig.ask(resume).code()).isZero();
@@ -212,7 +212,7 @@ class TransactionTest {
     }
 
     private ResumeCheckHalfMessage resume(int index) throws Exception {
-        MessageRecord discarded = rig.records(HalfMessages.DISCARD_TOPIC).get(index);
+        MessageRecord discarded = rig.records(TransactionFormat.DISCARD_TOPIC).get(index);
         return new ResumeCheckHalfMessage(MessageId.text(discarded.storeHost(), discarded.physicalOffset()));
     }
 
@@ -264,7 +264,7 @@ class TransactionTest {
         }
         rig.connectProducer();
         await().pollInterval(Duration.ofMillis(1))
-                .until(() -> !rig.bodies(HalfMessages.DISCARD_TOPIC).isEmpty());
+                .until(() -> !rig.bodies(TransactionFormat.DISCARD_TOPIC).isEmpty());
 
         List<CompletableFuture<Command>> commits = Stream.concat(halves.stream(), halves.stream())
                 .map(half -> rig.asking(half.end(GROUP, COMMIT, true)))

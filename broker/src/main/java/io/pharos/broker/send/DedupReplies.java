@@ -2,7 +2,7 @@ package io.pharos.broker.send;
 
 import io.pharos.broker.dedup.internal.Original;
 import io.pharos.broker.dedup.internal.Verdict;
-import io.pharos.broker.send.internal.StoreResponses;
+import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Command;

@@ -1,7 +1,7 @@
 package io.pharos.broker.send;
 
+import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.send.internal.Parking;
-import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.PopReceipt;

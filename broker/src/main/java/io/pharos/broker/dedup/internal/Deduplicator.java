@@ -3,11 +3,11 @@ package io.pharos.broker.dedup.internal;
 import io.pharos.base.Clock;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.message.internal.StoreResponses;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.role.internal.MasterService;
-import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateLog;
-import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
@@ -337,7 +337,7 @@ public final class Deduplicator implements MasterService {
     }
 
     private void checkTransaction(DedupId id, Message message, boolean isHalf, MessageRecord first) {
-        boolean wasHalf = first.topic().equals(HalfMessages.TOPIC);
+        boolean wasHalf = first.topic().equals(TransactionFormat.HALF_TOPIC);
         if (!isHalf && !wasHalf) {
             return;
         }

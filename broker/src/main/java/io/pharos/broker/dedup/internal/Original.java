@@ -1,7 +1,7 @@
 package io.pharos.broker.dedup.internal;
 
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.send.internal.Parking;
-import io.pharos.broker.timer.internal.TimedMessages;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.Appended;
@@ -30,7 +30,7 @@ public record Original(
                         : record.queueId(),
                 MessageProperties.get(properties, MessageProperties.UNIQUE_KEY),
                 isWaiting,
-                topic.equals(TimedMessages.TOPIC)
+                topic.equals(TimerFormat.TOPIC)
                         ? Parking.number(MessageProperties.get(properties, MessageProperties.TIMER_DUE), 0)
                         : 0);
     }

@@ -1,7 +1,7 @@
 package io.pharos.broker.retention.internal;
 
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.topic.Topics;
-import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.store.internal.queue.TopicExpiry;
 import java.util.HashMap;
@@ -63,7 +63,7 @@ public final class RetentionPolicy implements TopicExpiry {
 
     /** A topic's retention; {@link Long#MAX_VALUE} if it has no end. Never too short, even before the state is restored. */
     public long retentionMillis(String topic) {
-        if (topic.equals(HalfMessages.TOPIC)) {
+        if (topic.equals(TransactionFormat.HALF_TOPIC)) {
             // A discarded transaction can be committed as long as a broker without a tier would have its half message.
             return Math.max(brokerMillis(), ReserveTime.toMillis(longestHours));
         }

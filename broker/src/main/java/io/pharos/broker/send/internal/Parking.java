@@ -1,8 +1,8 @@
 package io.pharos.broker.send.internal;
 
-import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.broker.message.internal.TimerFormat;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.topic.Topics;
-import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Message;
@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 public record Parking(MessageStore store, Topics topics) {
     /** Whether the records of a topic are delayed, timed or half messages, which name their real topic. */
     public static boolean holdsWaitingMessages(String topic) {
-        return topic.equals(DelayLevels.TOPIC) || topic.equals(TimedMessages.TOPIC) || topic.equals(HalfMessages.TOPIC);
+        return topic.equals(DelayLevels.TOPIC)
+                || topic.equals(TimerFormat.TOPIC)
+                || topic.equals(TransactionFormat.HALF_TOPIC);
     }
 
     /** The message for queue 0 of a system topic. Adds its destination to the properties. */

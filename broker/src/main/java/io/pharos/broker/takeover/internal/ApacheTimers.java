@@ -1,7 +1,7 @@
 package io.pharos.broker.takeover.internal;
 
 import io.pharos.base.FileOps;
-import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.MessageStore;
@@ -66,9 +66,8 @@ public final class ApacheTimers {
         ApacheTimers files = new ApacheTimers(store.settings().root());
         for (boolean recalls : List.of(false, true)) {
             Consumer<MessageRecord> selected = record -> {
-                if (record.topic().equals(TimedMessages.APACHE_TOPIC)
-                        && recalls
-                                == (MessageProperties.get(record.properties(), TimedMessages.APACHE_RECALL) != null)) {
+                if (record.topic().equals(TimerFormat.APACHE_TOPIC)
+                        && recalls == (MessageProperties.get(record.properties(), TimerFormat.APACHE_RECALL) != null)) {
                     visitor.accept(record);
                 }
             };
@@ -76,7 +75,7 @@ public final class ApacheTimers {
                 store.recordAt(physicalOffset).ifPresent(selected);
                 return true;
             });
-            QueueScan rest = new QueueScan(store, TimedMessages.APACHE_TOPIC, files.enqueued);
+            QueueScan rest = new QueueScan(store, TimerFormat.APACHE_TOPIC, files.enqueued);
             for (MessageRecord record = rest.next(); record != null; record = rest.next()) {
                 selected.accept(record);
             }
@@ -96,7 +95,7 @@ public final class ApacheTimers {
     /** Records that all of Apache RocketMQ's timers are finished, so that it does not deliver them again. */
     public static void retire(MessageStore store, long nowMillis) throws IOException {
         Path root = store.settings().root();
-        long end = store.maxOffset(TimedMessages.APACHE_TOPIC, 0);
+        long end = store.maxOffset(TimerFormat.APACHE_TOPIC, 0);
         if (end == 0 || hasPopCheckpoints(store)) {
             return;
         }

@@ -1,6 +1,6 @@
 package io.pharos.broker.takeover.internal;
 
-import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
@@ -12,11 +12,11 @@ public final class ApacheTransactions {
 
     /** Visits the half and op records after the saved progress, in commit log order. */
     public static void replay(MessageStore store, Consumer<MessageRecord> visitor) throws IOException {
-        if (store.maxOffset(HalfMessages.TOPIC, 0) == 0) {
+        if (store.maxOffset(TransactionFormat.HALF_TOPIC, 0) == 0) {
             return;
         }
-        QueueScan halves = scan(store, HalfMessages.TOPIC);
-        QueueScan ops = scan(store, HalfMessages.OP_TOPIC);
+        QueueScan halves = scan(store, TransactionFormat.HALF_TOPIC);
+        QueueScan ops = scan(store, TransactionFormat.OP_TOPIC);
         MessageRecord op = ops.next();
         for (MessageRecord half = halves.next(); half != null; half = halves.next()) {
             for (; op != null && op.physicalOffset() < half.physicalOffset(); op = ops.next()) {
@@ -32,6 +32,6 @@ public final class ApacheTransactions {
     private static QueueScan scan(MessageStore store, String topic) throws IOException {
         ApacheTables tables = new ApacheTables(store.settings().root().resolve("config"));
         return new QueueScan(
-                store, topic, tables.offsets(topic, HalfMessages.GROUP).getOrDefault(0, 0L));
+                store, topic, tables.offsets(topic, TransactionFormat.GROUP).getOrDefault(0, 0L));
     }
 }

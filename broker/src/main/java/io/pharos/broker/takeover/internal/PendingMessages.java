@@ -1,6 +1,6 @@
 package io.pharos.broker.takeover.internal;
 
-import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.OfflineStore;
@@ -70,7 +70,7 @@ final class PendingMessages {
     /** Pop checkpoints wait in timers before they reach the revive topic. */
     private void scanTimers() throws IOException {
         ApacheTimers timers = new ApacheTimers(store.root());
-        store.scan(TimedMessages.APACHE_TOPIC, queueId -> timers.enqueued(), this::visitTimer);
+        store.scan(TimerFormat.APACHE_TOPIC, queueId -> timers.enqueued(), this::visitTimer);
         timers.scanLog((physicalOffset, size) -> {
             MessageRecord timer = store.recordAt(physicalOffset, size);
             return timer == null || visitTimer(timer);

@@ -2,6 +2,7 @@ package io.pharos.broker.timer.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.frame.Quoted;
@@ -18,15 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The records of timed messages. Source of the properties: Apache RocketMQ's {@code HookUtils}. */
 public final class TimedMessages {
-    /** Holds timed messages. Apache RocketMQ would deliver those in its own timer topic a second time. */
-    public static final String TOPIC = "rmq_sys_pharos_timer";
-
-    /** Holds the timed messages and recalls that Apache RocketMQ has stored. */
-    public static final String APACHE_TOPIC = "rmq_sys_wheel_timer";
-
-    /** Marks a recall record of Apache RocketMQ. */
-    public static final String APACHE_RECALL = "TIMER_DEL_UNIQKEY";
-
     /** Set in the ids of Apache RocketMQ's timers, and in no commit log offset. */
     static final long APACHE_ID = 1L << 55;
 
@@ -76,7 +68,7 @@ public final class TimedMessages {
     static Message park(Message message, long dueMillis) {
         Map<String, String> properties = MessageProperties.parse(message.properties());
         properties.put(MessageProperties.TIMER_DUE, Long.toString(dueMillis));
-        return Parking.park(message, TOPIC, properties);
+        return Parking.park(message, TimerFormat.TOPIC, properties);
     }
 
     /** The key of a timer that Apache RocketMQ has stored. Its recall and its delivered copy give the same key. */

@@ -2,6 +2,7 @@ package io.pharos.broker.timer.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateComponent;
@@ -101,7 +102,7 @@ public final class TimerTable implements StateComponent, Closeable {
             }
             return true;
         }
-        if (topic.equals(TimedMessages.TOPIC)) {
+        if (topic.equals(TimerFormat.TOPIC)) {
             String properties = record.properties();
             TimerKey key = new TimerKey(due(properties), record.physicalOffset());
             synchronized (queue) {
@@ -118,7 +119,7 @@ public final class TimerTable implements StateComponent, Closeable {
     }
 
     private boolean observeApache(MessageRecord record, String topic) throws IOException {
-        boolean isTimerTopic = topic.equals(TimedMessages.APACHE_TOPIC);
+        boolean isTimerTopic = topic.equals(TimerFormat.APACHE_TOPIC);
         if (!isTimerTopic && !(hasApacheTimers && record.properties().contains("TIMER_DEQUEUE_MS"))) {
             return false;
         }
@@ -128,7 +129,7 @@ public final class TimerTable implements StateComponent, Closeable {
             // Apache RocketMQ also keeps its pop checkpoints in timers.
             return false;
         }
-        String recalled = isTimerTopic ? MessageProperties.get(properties, TimedMessages.APACHE_RECALL) : null;
+        String recalled = isTimerTopic ? MessageProperties.get(properties, TimerFormat.APACHE_RECALL) : null;
         String uniqueKey = recalled == null
                 ? TimedMessages.property(record, MessageProperties.UNIQUE_KEY)
                 : recalled.substring(recalled.startsWith(target + "+") ? target.length() + 1 : 0);
@@ -369,7 +370,7 @@ public final class TimerTable implements StateComponent, Closeable {
             queue.restore(snapshot == null ? null : decodeCounts(snapshot));
             resetIfEmpty();
             if (snapshot == null) {
-                history.replay(record -> observe(record, TimedMessages.APACHE_TOPIC));
+                history.replay(record -> observe(record, TimerFormat.APACHE_TOPIC));
                 if (size() > 0) {
                     LOG.info("pending timers of Apache RocketMQ imported count=[{}]", size());
                 }

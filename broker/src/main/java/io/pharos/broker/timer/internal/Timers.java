@@ -1,8 +1,9 @@
 package io.pharos.broker.timer.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.message.internal.StoreResponses;
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.send.internal.Parking;
-import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.TimerKey;
@@ -112,14 +113,14 @@ public final class Timers {
 
     /** Whether a timed message only asks to cancel another one. */
     public static boolean isCancellation(Message message) {
-        return MessageProperties.get(message.properties(), TimedMessages.APACHE_RECALL) != null;
+        return MessageProperties.get(message.properties(), TimerFormat.APACHE_RECALL) != null;
     }
 
     /** Refuses a transactional message that would cancel a timer. */
     public void checkNotCancellation(Message half) {
         if (isCancellation(half) && dueMillis(half) > 0) {
             throw TimedMessages.illegal(
-                    TimedMessages.APACHE_RECALL + " cannot be transactional; send it as an ordinary timed message");
+                    TimerFormat.APACHE_RECALL + " cannot be transactional; send it as an ordinary timed message");
         }
     }
 
@@ -130,7 +131,7 @@ public final class Timers {
     public CompletableFuture<Appended> cancel(Message message, long dueMillis) {
         StoreResponses.checkWritable(parking.store());
         String topic = message.topic();
-        String name = String.valueOf(MessageProperties.get(message.properties(), TimedMessages.APACHE_RECALL));
+        String name = String.valueOf(MessageProperties.get(message.properties(), TimerFormat.APACHE_RECALL));
         Predicate<@Nullable MessageRecord> isNamed = record -> {
             String key = record == null ? "" : TimedMessages.property(record, MessageProperties.UNIQUE_KEY);
             return record != null
@@ -260,7 +261,7 @@ public final class Timers {
     public boolean isPending(MessageRecord record) throws IOException {
         long due = Parking.number(TimedMessages.property(record, MessageProperties.TIMER_DUE), 0);
         return table.contains(
-                record.topic().equals(TimedMessages.TOPIC)
+                record.topic().equals(TimerFormat.TOPIC)
                         ? new TimerKey(due, record.physicalOffset())
                         : TimedMessages.apacheKey(
                                 due,

@@ -1,9 +1,9 @@
 package io.pharos.broker.trace.internal;
 
+import io.pharos.broker.message.internal.TimerFormat;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.storage.internal.StoredMessages;
-import io.pharos.broker.timer.internal.TimedMessages;
-import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;
@@ -30,11 +30,11 @@ final class MessageSearch {
     private static final int MAX_SCANNED_TIMERS = 100_000;
     private static final long MAX_BYTES = 12 << 20;
     private static final List<String> WAITING_TOPICS = List.of(
-            HalfMessages.TOPIC,
+            TransactionFormat.HALF_TOPIC,
             DelayLevels.TOPIC,
-            TimedMessages.TOPIC,
-            TimedMessages.APACHE_TOPIC,
-            HalfMessages.DISCARD_TOPIC);
+            TimerFormat.TOPIC,
+            TimerFormat.APACHE_TOPIC,
+            TransactionFormat.DISCARD_TOPIC);
 
     private final Tracer.Sources sources;
     private final MessageStore store;
@@ -154,15 +154,15 @@ final class MessageSearch {
     /** Whether a parked record is still waiting. */
     boolean isWaiting(MessageRecord record) {
         if (record.physicalOffset() >= sources.storage().state().appliedOffset()) {
-            return !record.topic().equals(HalfMessages.DISCARD_TOPIC);
+            return !record.topic().equals(TransactionFormat.DISCARD_TOPIC);
         }
         try {
             return switch (record.topic()) {
-                case HalfMessages.TOPIC -> sources.transactions().isOpen(record.physicalOffset());
+                case TransactionFormat.HALF_TOPIC -> sources.transactions().isOpen(record.physicalOffset());
                 case DelayLevels.TOPIC ->
                     record.queueOffset()
                             >= sources.delays().progress().offsets().getOrDefault(record.queueId() + 1, 0L);
-                case TimedMessages.TOPIC, TimedMessages.APACHE_TOPIC ->
+                case TimerFormat.TOPIC, TimerFormat.APACHE_TOPIC ->
                     sources.timers().isPending(record);
                 default -> false;
             };

@@ -2,9 +2,9 @@ package io.pharos.broker.trace.internal;
 
 import static io.pharos.broker.trace.internal.MessageSearch.property;
 
+import io.pharos.broker.message.internal.TimerFormat;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.Origin;
-import io.pharos.broker.timer.internal.TimedMessages;
-import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.extension.TraceEvent;
 import io.pharos.protocol.extension.TraceEvent.Kind;
 import io.pharos.protocol.frame.Quoted;
@@ -98,7 +98,7 @@ final class Timeline {
     }
 
     private static boolean isDiscard(MessageRecord record) {
-        return record.topic().equals(HalfMessages.DISCARD_TOPIC);
+        return record.topic().equals(TransactionFormat.DISCARD_TOPIC);
     }
 
     private void addArrival(MessageRecord record, boolean isFirst) {
@@ -122,7 +122,7 @@ final class Timeline {
             add(Kind.DISCARDED, record.storeMillis(), "", "no producer decided the transaction in time");
             return;
         }
-        boolean isHalf = record.topic().equals(HalfMessages.TOPIC);
+        boolean isHalf = record.topic().equals(TransactionFormat.HALF_TOPIC);
         String reason = isHalf ? "as a half message" : "until " + search.dueTime(record);
         add(Kind.WAITING, record.storeMillis(), "", reason);
         if (isWaiting) {
@@ -146,18 +146,18 @@ final class Timeline {
     private static boolean succeeds(MessageRecord next, MessageRecord parked) {
         return switch (parked.topic()) {
             // Apache RocketMQ appends a half message again for each check.
-            case HalfMessages.TOPIC ->
+            case TransactionFormat.HALF_TOPIC ->
                 next.bornMillis() == parked.bornMillis()
                         && (isCommit(next)
                                 ? next.preparedOffset() <= 0 || next.preparedOffset() == parked.physicalOffset()
                                 : isDiscard(next) || isCheckedAgain(next));
-            case TimedMessages.TOPIC -> Origin.TIMER.source(next.preparedOffset()) == parked.physicalOffset();
+            case TimerFormat.TOPIC -> Origin.TIMER.source(next.preparedOffset()) == parked.physicalOffset();
             default -> true;
         };
     }
 
     private static boolean isCheckedAgain(MessageRecord record) {
-        return record.topic().equals(HalfMessages.TOPIC)
+        return record.topic().equals(TransactionFormat.HALF_TOPIC)
                 && !(property(record, MessageProperties.CHECK_TIMES) + property(record, "TRAN_PREPARED_QUEUE_OFFSET"))
                         .isEmpty();
     }

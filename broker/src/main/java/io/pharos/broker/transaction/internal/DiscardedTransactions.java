@@ -1,5 +1,6 @@
 package io.pharos.broker.transaction.internal;
 
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.UnknownStateException;
@@ -51,7 +52,7 @@ public final class DiscardedTransactions implements StateComponent {
 
     @Override
     public synchronized boolean observe(MessageRecord record, String topic) {
-        boolean isDiscard = topic.equals(HalfMessages.DISCARD_TOPIC);
+        boolean isDiscard = topic.equals(TransactionFormat.DISCARD_TOPIC);
         if (!isDiscard && (blocks.isEmpty() || (record.sysFlag() & SysFlag.TRANSACTION) != SysFlag.COMMIT)) {
             return false;
         }

@@ -2,6 +2,7 @@ package io.pharos.broker.transaction.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -20,17 +21,6 @@ import java.util.Objects;
 
 /** The records of transactions, in Apache RocketMQ's formats. Source: its {@code TransactionalMessageBridge}. */
 public final class HalfMessages {
-    /** Holds the half messages, in queue 0. */
-    public static final String TOPIC = "RMQ_SYS_TRANS_HALF_TOPIC";
-
-    /** Holds op records, which list the queue offsets of ended half messages. */
-    public static final String OP_TOPIC = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
-
-    public static final String DISCARD_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
-
-    /** Its consumer offsets in the half and op topics tell Apache RocketMQ where to resume. */
-    public static final String GROUP = "CID_RMQ_SYS_TRANS";
-
     /** Set when Apache RocketMQ appends a half message again during its immunity time. */
     static final String FIRST_OFFSET = "TRAN_PREPARED_QUEUE_OFFSET";
 
@@ -59,7 +49,7 @@ public final class HalfMessages {
             }
         }
         properties.put(TRANSACTION_ID, properties.getOrDefault(MessageProperties.UNIQUE_KEY, ""));
-        Message half = Parking.park(message, TOPIC, properties);
+        Message half = Parking.park(message, TransactionFormat.HALF_TOPIC, properties);
         if (half.properties().getBytes(UTF_8).length > MAX_PROPERTY_BYTES) {
             throw illegal("its properties have more than " + MAX_PROPERTY_BYTES + " bytes");
         }
@@ -70,7 +60,7 @@ public final class HalfMessages {
     static Message reopened(Message half, long originalOffset) {
         Map<String, String> properties = MessageProperties.parse(half.properties());
         properties.put(ORIGINAL_OFFSET, Long.toString(originalOffset));
-        return Parking.copy(half, TOPIC, 0, half.sysFlag(), half.preparedOffset(), properties);
+        return Parking.copy(half, TransactionFormat.HALF_TOPIC, 0, half.sysFlag(), half.preparedOffset(), properties);
     }
 
     private static RequestFailed illegal(String reason) {
@@ -81,7 +71,7 @@ public final class HalfMessages {
         StringBuilder body = new StringBuilder();
         queueOffsets.forEach(offset -> body.append(offset).append(','));
         return new Message(
-                OP_TOPIC,
+                TransactionFormat.OP_TOPIC,
                 0,
                 0,
                 0,
@@ -104,7 +94,13 @@ public final class HalfMessages {
         Map<String, String> properties = Parking.properties(half);
         properties.put(MessageProperties.CHECK_TIMES, Integer.toString(checks));
         properties.putIfAbsent(ORIGINAL_OFFSET, Long.toString(half.queueOffset()));
-        return Parking.copy(half.toMessage(), DISCARD_TOPIC, 0, half.sysFlag(), half.physicalOffset(), properties);
+        return Parking.copy(
+                half.toMessage(),
+                TransactionFormat.DISCARD_TOPIC,
+                0,
+                half.sysFlag(),
+                half.physicalOffset(),
+                properties);
     }
 
     /** The record that a producer receives in a check. */

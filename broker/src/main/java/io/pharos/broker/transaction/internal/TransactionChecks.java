@@ -1,6 +1,7 @@
 package io.pharos.broker.transaction.internal;
 
 import io.pharos.base.internal.RemoteWaits;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.schedule.internal.ScheduledWork;
 import io.pharos.broker.state.internal.StateWriter;
@@ -220,12 +221,12 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     }
 
     private void discard(OpenTransaction open) {
-        TopicConfig unusedTopic = topics.createForRetry(HalfMessages.DISCARD_TOPIC, 1);
+        TopicConfig unusedTopic = topics.createForRetry(TransactionFormat.DISCARD_TOPIC, 1);
         CompletionStage<?> unused = transactions.decide(open, Decision.DISCARD).thenRun(() -> {
             if (logLimiter.allows()) {
                 LOG.warn(
                         "undecided transaction moved to {} id=[{}] topic=[{}] group=[{}] checks=[{}]",
-                        HalfMessages.DISCARD_TOPIC,
+                        TransactionFormat.DISCARD_TOPIC,
                         Quoted.bounded(open.half.id()),
                         Quoted.bounded(open.half.topic()),
                         Quoted.bounded(open.half.group()),

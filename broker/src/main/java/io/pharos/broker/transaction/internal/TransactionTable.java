@@ -1,5 +1,6 @@
 package io.pharos.broker.transaction.internal;
 
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.UnknownStateException;
@@ -98,11 +99,11 @@ public final class TransactionTable implements StateComponent {
 
     @Override
     public synchronized boolean observe(MessageRecord record, String topic) {
-        if (topic.equals(HalfMessages.TOPIC)) {
+        if (topic.equals(TransactionFormat.HALF_TOPIC)) {
             open(record);
             return true;
         }
-        if (topic.equals(HalfMessages.OP_TOPIC)) {
+        if (topic.equals(TransactionFormat.OP_TOPIC)) {
             opEnd = record.queueOffset() + 1;
             for (long offset : HalfMessages.endedOffsets(record)) {
                 OpenTransaction open = byQueueOffset.getOrDefault(offset, byFirstOffset.get(offset));
@@ -114,7 +115,7 @@ public final class TransactionTable implements StateComponent {
             return true;
         }
         boolean isCommit = (record.sysFlag() & SysFlag.TRANSACTION) == SysFlag.COMMIT && record.preparedOffset() >= 0;
-        if (size == 0 || !(isCommit || topic.equals(HalfMessages.DISCARD_TOPIC))) {
+        if (size == 0 || !(isCommit || topic.equals(TransactionFormat.DISCARD_TOPIC))) {
             return false;
         }
         return endBy(record, isCommit ? Decision.COMMIT : Decision.DISCARD);
@@ -290,8 +291,8 @@ public final class TransactionTable implements StateComponent {
     synchronized Map<String, Long> resumeOffsets() {
         Map.Entry<Long, OpenTransaction> oldest = byQueueOffset.firstEntry();
         return Map.of(
-                HalfMessages.TOPIC, oldest == null ? halfEnd : oldest.getKey(),
-                HalfMessages.OP_TOPIC,
+                TransactionFormat.HALF_TOPIC, oldest == null ? halfEnd : oldest.getKey(),
+                TransactionFormat.OP_TOPIC,
                         oldest == null
                                 ? opEnd
                                 : oldest.getValue().half.position().opOffset());
@@ -301,7 +302,7 @@ public final class TransactionTable implements StateComponent {
     private synchronized Map<QueueKey, Long> firstWaiting() {
         return byQueueOffset.isEmpty()
                 ? Map.of()
-                : Map.of(new QueueKey(HalfMessages.TOPIC, 0), byQueueOffset.firstKey());
+                : Map.of(new QueueKey(TransactionFormat.HALF_TOPIC, 0), byQueueOffset.firstKey());
     }
 
     /** The number of open transactions. */
@@ -361,8 +362,8 @@ public final class TransactionTable implements StateComponent {
         clear();
         opEnd = 0;
         history.replay(record -> observe(record, record.topic()));
-        halfEnd = store.maxOffset(HalfMessages.TOPIC, 0);
-        opEnd = store.maxOffset(HalfMessages.OP_TOPIC, 0);
+        halfEnd = store.maxOffset(TransactionFormat.HALF_TOPIC, 0);
+        opEnd = store.maxOffset(TransactionFormat.OP_TOPIC, 0);
     }
 
     private void clear() {

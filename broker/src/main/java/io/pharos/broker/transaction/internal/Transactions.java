@@ -1,8 +1,9 @@
 package io.pharos.broker.transaction.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.message.internal.StoreResponses;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.send.internal.Parking;
-import io.pharos.broker.send.internal.StoreResponses;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.extension.ListTransactions;
@@ -243,7 +244,7 @@ public final class Transactions {
     /** Reads from the disk. */
     private @Nullable OpenTransaction findDiscarded(long physicalOffset, Consumer<Half> check) {
         MessageRecord record = store.recordAt(physicalOffset).orElse(null);
-        if (record == null || !record.topic().equals(HalfMessages.TOPIC)) {
+        if (record == null || !record.topic().equals(TransactionFormat.HALF_TOPIC)) {
             return null;
         }
         long offset = DiscardedTransactions.originalOffset(record, record.queueOffset());
@@ -484,9 +485,9 @@ public final class Transactions {
     public CompletionStage<Appended> resume(long physicalOffset) {
         StoreResponses.checkMaster(store);
         MessageRecord record = store.recordAt(physicalOffset)
-                .filter(found -> found.topic().equals(HalfMessages.DISCARD_TOPIC))
+                .filter(found -> found.topic().equals(TransactionFormat.DISCARD_TOPIC))
                 .orElseThrow(() -> new RequestFailed(
-                        ResponseCode.SYSTEM_ERROR, "the id names no message of " + HalfMessages.DISCARD_TOPIC));
+                        ResponseCode.SYSTEM_ERROR, "the id names no message of " + TransactionFormat.DISCARD_TOPIC));
         Map<String, String> properties = Parking.properties(record);
         Message message = parking.unpark(record, properties, 0, 0);
         if (message == null || table.find(properties.getOrDefault(MessageProperties.UNIQUE_KEY, "")) != null) {

@@ -1,7 +1,7 @@
 package io.pharos.broker.offset.internal.feature;
 
+import io.pharos.broker.message.internal.BatchTopics;
 import io.pharos.broker.offset.Queues;
-import io.pharos.broker.takeover.internal.BatchTopics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.MessageStore;

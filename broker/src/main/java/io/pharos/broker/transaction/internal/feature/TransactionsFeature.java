@@ -15,6 +15,7 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.offset.Commit;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.request.internal.AccessGuard;
@@ -30,7 +31,6 @@ import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.metrics.TopicMetrics;
 import io.pharos.broker.transaction.internal.Decision;
 import io.pharos.broker.transaction.internal.DiscardedTransactions;
-import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.broker.transaction.internal.TransactionChecker;
 import io.pharos.broker.transaction.internal.TransactionChecks;
 import io.pharos.broker.transaction.internal.TransactionHandlers;
@@ -155,7 +155,7 @@ public final class TransactionsFeature implements Feature {
 
     private static long oldestHalf(MessageStore store) {
         try {
-            return store.minOffset(HalfMessages.TOPIC, 0);
+            return store.minOffset(TransactionFormat.HALF_TOPIC, 0);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -240,9 +240,9 @@ public final class TransactionsFeature implements Feature {
     }
 
     private void storeOffset(String topic, long offset) {
-        if (offset > offsets.find(HalfMessages.GROUP, topic, 0).orElse(0)) {
+        if (offset > offsets.find(TransactionFormat.GROUP, topic, 0).orElse(0)) {
             TopicConfig unusedTopic = topics.createForRetry(topic, 1);
-            Commit unused = offsets.commit(HalfMessages.GROUP, topic, 0, offset);
+            Commit unused = offsets.commit(TransactionFormat.GROUP, topic, 0, offset);
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.pharos.broker.send.internal;
+package io.pharos.broker.message.internal;
 
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;

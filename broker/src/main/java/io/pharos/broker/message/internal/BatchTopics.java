@@ -1,4 +1,4 @@
-package io.pharos.broker.takeover.internal;
+package io.pharos.broker.message.internal;
 
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.MessageStore;
