@@ -1,5 +1,6 @@
 package io.pharos.remoting;
 
+import io.pharos.base.internal.TokenBucket;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import java.util.concurrent.atomic.AtomicLong;

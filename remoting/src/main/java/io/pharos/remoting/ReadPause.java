@@ -1,6 +1,7 @@
 package io.pharos.remoting;
 
 import io.netty.channel.Channel;
+import io.pharos.base.internal.TokenBucket;
 import io.pharos.protocol.frame.MalformedFrame;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -3,6 +3,7 @@ package io.pharos.broker.access.internal;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
+import io.pharos.base.internal.TokenBucket;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.remoting.Connection;
 import java.time.Duration;
@@ -14,18 +15,22 @@ import org.jspecify.annotations.Nullable;
  * misconfigured connection does not use up the share of its host. Thread-safe.
  */
 final class LoginThrottle {
-    private static final long CONNECTION_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long HOST_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+    private static final int UNITS_PER_SECOND = 10;
+
+    /** The cost of a failure: a connection may fail once a second, and a host ten times. */
+    private static final int CONNECTION_UNITS = 10;
+
+    private static final int HOST_UNITS = 1;
 
     /** A burst of failures may use up this much time in advance. */
-    private static final long BURST_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final Duration BURST = Duration.ofSeconds(10);
 
     private static final int MAX_ENTRIES = 20_000;
 
     private final Clock clock;
 
-    /** The time until which a connection's or a host's failures are paid for. */
-    private final Cache<Source, Long> debts = Caffeine.newBuilder()
+    /** The failures of each connection and host. */
+    private final Cache<Source, TokenBucket> failures = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumSize(MAX_ENTRIES)
             .build();
@@ -66,17 +71,17 @@ final class LoginThrottle {
 
     void failed(Connection connection, String user) {
         long now = clock.monotonicNanos();
-        charge(new Source(connection.peer(), user), CONNECTION_INTERVAL_NANOS, now);
-        charge(new Source(connection.host(), user), HOST_INTERVAL_NANOS, now);
+        charge(new Source(connection.peer(), user), CONNECTION_UNITS, now);
+        charge(new Source(connection.host(), user), HOST_UNITS, now);
     }
 
     private boolean isInDebt(Source source, long nowNanos) {
-        Long until = debts.getIfPresent(source);
-        return until != null && until - nowNanos >= BURST_NANOS;
+        TokenBucket bucket = failures.getIfPresent(source);
+        return bucket != null && bucket.debtNanos(nowNanos) >= 0;
     }
 
-    private void charge(Source source, long nanos, long nowNanos) {
-        debts.asMap()
-                .compute(source, (same, until) -> (until == null || until - nowNanos < 0 ? nowNanos : until) + nanos);
+    private void charge(Source source, int units, long nowNanos) {
+        failures.get(source, same -> new TokenBucket(UNITS_PER_SECOND, BURST, TokenBucket.UNLIMITED_DEBT, nowNanos))
+                .charge(units, nowNanos);
     }
 }

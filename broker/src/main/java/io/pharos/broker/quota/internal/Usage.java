@@ -1,9 +1,11 @@
 package io.pharos.broker.quota.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.base.internal.TokenBucket;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.QuotaSubject;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,12 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /** What one user or topic uses of its limits on this broker. Thread-safe. */
 final class Usage {
+    private static final Duration BURST = Duration.ofSeconds(1);
+
+    /** A bucket is full again five minutes after its last charge, at the latest. */
+    private static final Duration MAX_DEBT = Duration.ofMinutes(5).minus(BURST);
+
     private final QuotaSubject.Kind kind;
     private final String name;
     private final Map<Long, BooleanSupplier> connections = new ConcurrentHashMap<>();
     private final AtomicLong delayedBytes = new AtomicLong();
     private volatile Map<Limit, Long> limits = Map.of();
-    private volatile Map<Limit, RateLimit> rates = Map.of();
+    private volatile Map<Limit, TokenBucket> rates = Map.of();
     private volatile long version = -1;
 
     Usage(QuotaSubject.Kind kind, String name) {
@@ -46,15 +53,15 @@ final class Usage {
         synchronized (this) {
             long next = table.version();
             limits = table.effective(kind, name);
-            Map<Limit, RateLimit> nextRates = new EnumMap<>(Limit.class);
+            Map<Limit, TokenBucket> nextRates = new EnumMap<>(Limit.class);
             limits.forEach((limit, value) -> {
-                RateLimit rate = rate(limit);
+                TokenBucket rate = rate(limit);
                 if (limit.isRate()) {
                     nextRates.put(
                             limit,
                             rate != null && rate.perSecond() == value
                                     ? rate
-                                    : new RateLimit(value, clock.monotonicNanos()));
+                                    : new TokenBucket(value, BURST, MAX_DEBT, clock.monotonicNanos()));
                 }
             });
             rates = nextRates;
@@ -71,7 +78,7 @@ final class Usage {
     }
 
     @Nullable
-    RateLimit rate(Limit limit) {
+    TokenBucket rate(Limit limit) {
         return rates.get(limit);
     }
 

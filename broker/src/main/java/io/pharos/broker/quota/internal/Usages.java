@@ -1,6 +1,7 @@
 package io.pharos.broker.quota.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.base.internal.TokenBucket;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import java.util.List;
@@ -82,18 +83,18 @@ public final class Usages {
     }
 
     private static @Nullable Debt longer(@Nullable Debt known, Usage usage, Limit limit, long nowNanos) {
-        RateLimit rate = usage.rate(limit);
+        TokenBucket rate = usage.rate(limit);
         long nanos = rate == null ? 0 : rate.debtNanos(nowNanos);
         return nanos > (known == null ? 0 : known.nanos) ? new Debt(usage, limit, nanos) : known;
     }
 
     static void charge(List<Usage> usages, Direction direction, long messages, long bytes, long nowNanos) {
         for (Usage usage : usages) {
-            RateLimit messageRate = usage.rate(direction.messages());
+            TokenBucket messageRate = usage.rate(direction.messages());
             if (messageRate != null) {
                 messageRate.charge(messages, nowNanos);
             }
-            RateLimit byteRate = usage.rate(direction.bytes());
+            TokenBucket byteRate = usage.rate(direction.bytes());
             if (byteRate != null) {
                 byteRate.charge(bytes, nowNanos);
             }

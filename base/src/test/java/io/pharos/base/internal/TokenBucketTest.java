@@ -1,8 +1,9 @@
-package io.pharos.remoting;
+package io.pharos.base.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.suite.internal.Tags;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -64,6 +65,18 @@ class TokenBucketTest {
         // The largest possible read, at the highest and the lowest rate.
         assertThat(new TokenBucket(1L << 40, 0).charge(Integer.MAX_VALUE, 0)).isNegative();
         assertThat(new TokenBucket(1, 0).charge(1 << 30, 0)).isEqualTo(((1L << 30) - 1) * SECOND);
+    }
+
+    @Test
+    void burstAndDebtHaveTheirOwnLimits() {
+        TokenBucket bucket = new TokenBucket(10, Duration.ofSeconds(10), Duration.ofSeconds(60), 0);
+
+        assertThat(takeAll(bucket, 0)).isEqualTo(100);
+        assertThat(bucket.debtNanos(0)).isZero();
+        assertThat(bucket.charge(Long.MAX_VALUE, 0)).isEqualTo(60 * SECOND);
+        assertThat(bucket.charge(1, 0)).isEqualTo(60 * SECOND);
+        assertThat(bucket.debtNanos(45 * SECOND)).isEqualTo(15 * SECOND);
+        assertThat(bucket.isFull(70 * SECOND)).isTrue();
     }
 
     @Test
