@@ -3,9 +3,10 @@ package io.pharos.app.internal.apply;
 import static io.pharos.app.internal.apply.ClusterFileReader.optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pharos.app.internal.cli.JsonText;
+import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.protocol.broker.GroupConfig;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +113,7 @@ record GroupSettings(Map<String, Object> members, @Nullable Map<String, String> 
     GroupConfig applyTo(GroupConfig before) {
         Map<String, Object> merged = membersOf(before);
         merged.putAll(members);
-        return GroupConfig.decode(UTF_8.encode(JsonText.of(merged)));
+        return GroupConfig.decode(ByteBuffer.wrap(ResultJson.encode(merged)));
     }
 
     static Map<String, Object> describe(GroupConfig group) {

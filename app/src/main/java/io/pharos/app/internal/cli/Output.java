@@ -1,5 +1,8 @@
 package io.pharos.app.internal.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import java.util.List;
@@ -34,7 +37,7 @@ public final class Output {
 
     /** Prints records, maps, collections and scalars as one line of JSON. */
     public void json(Object value) {
-        command.getOut().println(JsonText.of(value));
+        command.getOut().println(Terminal.safeJson(new String(ResultJson.encode(value), UTF_8)));
     }
 
     /** Prints an error or a warning to standard error, after the command's name. */

@@ -2,8 +2,8 @@ package io.pharos.console.internal.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.HandlerType;
+import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.admin.internal.message.MessagePreview;
@@ -22,7 +22,6 @@ import io.pharos.client.message.Message;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.console.internal.http.ApiException;
 import io.pharos.console.internal.http.Input;
-import io.pharos.console.internal.http.Json;
 import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
@@ -160,11 +159,12 @@ final class MessageApi {
                         messages.stream().map(preview).map(MessageApi::json).toList()));
     }
 
-    private static ObjectNode json(MessagePreview preview) {
-        return Json.tree(preview.message())
-                .put("bodyBytes", preview.bodyBytes())
-                .put("truncated", preview.truncated())
-                .put("waiting", preview.message().isWaiting());
+    private static Map<String, Object> json(MessagePreview preview) {
+        Map<String, Object> fields = ResultJson.components(preview.message());
+        fields.put("bodyBytes", preview.bodyBytes());
+        fields.put("truncated", preview.truncated());
+        fields.put("waiting", preview.message().isWaiting());
+        return fields;
     }
 
     private Object exclusively(Supplier<Object> search) {

@@ -1,10 +1,10 @@
 package io.pharos.console.internal.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
+import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
@@ -12,7 +12,6 @@ import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.Sessions;
 import io.pharos.console.internal.auth.Sessions.User;
 import io.pharos.protocol.frame.Quoted;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -143,10 +142,6 @@ public final class Routes {
     }
 
     private static void respond(Context context, Object body) {
-        try {
-            context.contentType("application/json").result(Json.MAPPER.writeValueAsBytes(body));
-        } catch (JsonProcessingException unwritable) {
-            throw new UncheckedIOException(unwritable);
-        }
+        context.contentType("application/json").result(ResultJson.encode(body));
     }
 }

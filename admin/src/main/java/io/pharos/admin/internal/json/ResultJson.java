@@ -1,6 +1,4 @@
-package io.pharos.app.internal.cli;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
+package io.pharos.admin.internal.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.pharos.protocol.json.Json;
@@ -12,12 +10,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes results as JSON with Jackson's streaming API, which starts much faster than data binding. */
-public final class JsonText {
-    private JsonText() {}
+/**
+ * Writes the results of the command line and of the console's API as JSON. A record becomes an object of its components,
+ * an enum constant its name in lower case, and any other value its text, so a time is ISO 8601. It uses Jackson's streaming
+ * API, which starts much faster than data binding.
+ */
+public final class ResultJson {
+    private ResultJson() {}
 
-    public static String of(Object value) {
-        return Terminal.safeJson(new String(Json.write(json -> write(json, value)), UTF_8));
+    /** The document, in UTF-8. */
+    public static byte[] encode(Object value) {
+        return Json.write(json -> write(json, value));
     }
 
     private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
@@ -36,8 +39,8 @@ public final class JsonText {
                 write(json, item);
             }
             json.writeEndArray();
-        } else if (value instanceof Record) {
-            write(json, components(value));
+        } else if (value instanceof Record record) {
+            write(json, components(record));
         } else if (value instanceof Enum<?> constant) {
             json.writeString(constant.name().toLowerCase(Locale.ROOT));
         } else {
@@ -45,7 +48,8 @@ public final class JsonText {
         }
     }
 
-    private static Map<String, Object> components(Object value) {
+    /** A record's components by name and in order, in a new map to which more can be added. */
+    public static Map<String, Object> components(Record value) {
         Map<String, Object> components = new LinkedHashMap<>();
         for (RecordComponent component : value.getClass().getRecordComponents()) {
             try {
