@@ -5,7 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Evicts the least recently used values beyond a total weight, but never the newest one. Thread-safe. */
+/**
+ * Evicts the least recently used values beyond a total weight, but never the newest one. Thread-safe.
+ *
+ * <p>The tier relies on that order: a retry must find its download, and a reader the blocks that were prefetched for it.
+ * Caffeine does not fit, because a full one rejects new values in favor of those that were read more often.
+ */
 final class WeightedCache<K, V> {
     private final long capacity;
     private final Map<K, Weighted<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
