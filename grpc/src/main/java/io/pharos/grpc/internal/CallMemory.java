@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.pharos.broker.memory.internal.MemoryPool;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,9 @@ final class CallMemory extends ServerStreamTracer {
         private final long capacity;
         private final AtomicLong used = new AtomicLong();
 
-        Budget(long capacity) {
-            this.capacity = capacity;
+        Budget(MemoryPool memory) {
+            capacity = memory.capacityBytes();
+            memory.countBy(used::get);
         }
 
         @Override

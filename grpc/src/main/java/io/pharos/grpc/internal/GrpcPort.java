@@ -2,6 +2,7 @@ package io.pharos.grpc.internal;
 
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.remoting.BindFailed;
 import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
@@ -29,10 +30,10 @@ public final class GrpcPort {
      * @throws IOException if it cannot be bound
      */
     public static void open(BrokerCore broker, int port) throws IOException {
-        open(broker, port, Runtime.getRuntime().maxMemory());
+        open(broker, port, broker.memory());
     }
 
-    static void open(BrokerCore broker, int port, long heapBytes) throws IOException {
+    static void open(BrokerCore broker, int port, MemoryBudget memory) throws IOException {
         BrokerConfig config = broker.config();
         String address = config.get(ServerKeys.BIND_ADDRESS);
         ServerSocketChannel socket = ServerSocketChannel.open();
@@ -45,7 +46,7 @@ public final class GrpcPort {
         }
         int bound = socket.socket().getLocalPort();
         CompletableFuture<Runnable> stop = CompletableFuture.supplyAsync(
-                        () -> serve(broker, socket, heapBytes), task -> new Thread(task, "grpc-start").start())
+                        () -> serve(broker, socket, memory), task -> new Thread(task, "grpc-start").start())
                 .exceptionally(failure -> {
                     LOG.error("gRPC server not started port=[{}]", bound, failure);
                     close(socket);
@@ -55,9 +56,9 @@ public final class GrpcPort {
         broker.serveGrpc(bound, () -> stop.join().run());
     }
 
-    private static Runnable serve(BrokerCore broker, ServerSocketChannel socket, long heapBytes) {
+    private static Runnable serve(BrokerCore broker, ServerSocketChannel socket, MemoryBudget memory) {
         try {
-            return new GrpcServer(broker, socket, heapBytes)::close;
+            return new GrpcServer(broker, socket, memory)::close;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

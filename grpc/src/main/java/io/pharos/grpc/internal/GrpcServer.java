@@ -9,6 +9,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
@@ -28,8 +30,6 @@ final class GrpcServer {
     private static final int MAX_CALLS_PER_CONNECTION = 4_096;
 
     private static final int MAX_EVENT_LOOPS = 4;
-    private static final int HEAP_PART_FOR_CALLS = 4;
-    private static final long MAX_BYTES_OF_CALLS = 256L << 20;
     private static final int FLOW_CONTROL_WINDOW = 4 << 20;
     private static final int INFLATE_QUEUE = 1_000;
     private static final long PING_AFTER_SECONDS = 20;
@@ -67,8 +67,8 @@ final class GrpcServer {
         }
     }
 
-    /** The limits derive from {@code heap}, in bytes. */
-    GrpcServer(BrokerCore core, ServerSocketChannel socket, long heap) throws IOException {
+    /** The limits derive from {@code memory}. */
+    GrpcServer(BrokerCore core, ServerSocketChannel socket, MemoryBudget memory) throws IOException {
         core.portGuard().prepareTls();
         GRPC_LOG.setLevel(Level.SEVERE);
         System.setProperty(ACCEPT_OLD_GENERATED_CODE, "true");
@@ -84,7 +84,7 @@ final class GrpcServer {
                 NioIoHandler.newFactory());
         int maxRequestBytes = config.whole(ServerKeys.FRAME_LIMIT);
         Brokers brokers = new Brokers(core);
-        sessions = new ClientSessions(core, brokers, heap);
+        sessions = new ClientSessions(core, brokers, memory.heapBytes());
         Duration idle = Duration.ofSeconds(config.get(ServerKeys.IDLE_SECONDS));
         server = NettyServerBuilder.forAddress(socket.getLocalAddress())
                 .channelFactory(() -> new BoundChannel(socket))
@@ -100,8 +100,8 @@ final class GrpcServer {
                 .permitKeepAliveTime(MIN_CLIENT_PING_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(idle.toSeconds(), TimeUnit.SECONDS)
-                .addStreamTracerFactory(new CallMemory.Budget(
-                        Math.max(Math.min(heap / HEAP_PART_FOR_CALLS, MAX_BYTES_OF_CALLS), 3L * maxRequestBytes)))
+                .addStreamTracerFactory(
+                        new CallMemory.Budget(memory.reserve(MemoryPool.Use.GRPC_CALLS, 3L * maxRequestBytes)))
                 .addService(new MessagingApi(core, brokers, sessions, inflating).definition())
                 .build();
         try {

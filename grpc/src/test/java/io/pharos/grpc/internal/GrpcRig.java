@@ -38,6 +38,7 @@ import io.pharos.base.EventLoop;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
@@ -104,7 +105,7 @@ final class GrpcRig implements AutoCloseable {
         }
         broker = Broker.start(BrokerConfig.reader().flags(flags).build(), clock);
         port = TestPorts.reserve();
-        GrpcPort.open(view.apply(broker.core()), port, heapBytes);
+        GrpcPort.open(view.apply(broker.core()), port, new MemoryBudget(heapBytes));
         if (!flags.containsKey("brokerId") && !flags.containsKey("authenticationEnabled")) {
             createTopic(TOPIC.getName(), Map.of());
         }

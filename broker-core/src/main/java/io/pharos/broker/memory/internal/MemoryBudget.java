@@ -2,13 +2,14 @@ package io.pharos.broker.memory.internal;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
  * The one budget for what requests make a broker keep on its heap. Each table has its own limit too, but those add up to
- * several heaps. The rest of the heap is for snapshots, registrations and requests in progress. Thread-safe; concurrent
- * requests may exceed the budget slightly.
+ * several heaps, so the tables share 36 of the heap's 64 parts. The other 28 are {@link MemoryPool}s; snapshots and
+ * registrations use what those leave free. Thread-safe; concurrent requests may exceed the budget slightly.
  */
 public final class MemoryBudget {
     private static final int PARTS = 64;
@@ -19,6 +20,7 @@ public final class MemoryBudget {
 
     private final long heapBytes;
     private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
+    private final Map<MemoryPool.Use, MemoryPool> pools = new ConcurrentHashMap<>();
 
     /** How long an account's contents last. */
     public enum Kind {
@@ -45,6 +47,7 @@ public final class MemoryBudget {
         return heapBytes;
     }
 
+    /** What the tables may use together. */
     public long capacityBytes() {
         return heapBytes / PARTS * TOTAL_PARTS;
     }
@@ -63,6 +66,20 @@ public final class MemoryBudget {
 
     public List<MemoryAccount> accounts() {
         return List.copyOf(accounts);
+    }
+
+    /** The pool for a use, which the first call creates. */
+    public MemoryPool reserve(MemoryPool.Use use) {
+        return reserve(use, 0);
+    }
+
+    /** As {@link #reserve(MemoryPool.Use)}, for an owner that cannot work with less than {@code minBytes}. */
+    public MemoryPool reserve(MemoryPool.Use use, long minBytes) {
+        return pools.computeIfAbsent(use, same -> new MemoryPool(use, heapBytes / PARTS, minBytes));
+    }
+
+    public List<MemoryPool> pools() {
+        return List.copyOf(pools.values());
     }
 
     boolean hasRoomFor(MemoryAccount account, long bytes) {

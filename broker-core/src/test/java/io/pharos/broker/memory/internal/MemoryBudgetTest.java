@@ -14,6 +14,27 @@ class MemoryBudgetTest {
     private final MemoryAccount clients = budget.open("clients", MemoryBudget.Kind.TRANSIENT, MIB);
 
     @Test
+    void poolsAndTablesDivideTheHeapAndDoNotTakeFromEachOther() {
+        for (MemoryPool.Use use : MemoryPool.Use.values()) {
+            MemoryPool pool = budget.reserve(use);
+            pool.countBy(pool::capacityBytes);
+        }
+
+        long pools = budget.pools().stream().mapToLong(MemoryPool::usedBytes).sum();
+        assertThat(pools + budget.capacityBytes()).isEqualTo(budget.heapBytes());
+        assertThat(clients.hasRoomFor(36)).isTrue();
+    }
+
+    @Test
+    void aPoolHasALargestSizeUnlessItsOwnerNeedsMore() {
+        MemoryBudget large = new MemoryBudget(4096L * MIB);
+
+        assertThat(large.reserve(MemoryPool.Use.DELAYED_SENDS).capacityBytes()).isEqualTo(64L * MIB);
+        assertThat(large.reserve(MemoryPool.Use.GRPC_CALLS, 300L * MIB).capacityBytes())
+                .isEqualTo(300L * MIB);
+    }
+
+    @Test
     void storedTablesShareTheirPartAndLeaveTheRestToClients() {
         topics.countBy(() -> 20);
         leases.countBy(() -> 7);

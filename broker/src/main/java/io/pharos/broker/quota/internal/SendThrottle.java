@@ -1,5 +1,6 @@
 package io.pharos.broker.quota.internal;
 
+import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
@@ -18,8 +19,6 @@ import java.util.function.Supplier;
  * A one-way send cannot be rejected: it is stored, and its connection is not read until the debt is paid. Thread-safe.
  */
 public final class SendThrottle {
-    private static final long MAX_DELAYED_BYTES = 64L << 20;
-
     /** The heap that a delayed send needs besides its body and properties. */
     private static final int OVERHEAD_BYTES = 1_024;
 
@@ -36,10 +35,11 @@ public final class SendThrottle {
     private final long capacityBytes;
     private final AtomicLong delayedBytes = new AtomicLong();
 
-    public SendThrottle(Throttling shared, long heapBytes) {
+    public SendThrottle(Throttling shared, MemoryPool memory) {
         this.shared = shared;
         queues = new SendQueues(shared.timer(), shared.clock());
-        capacityBytes = Math.min(MAX_DELAYED_BYTES, heapBytes / 16);
+        capacityBytes = memory.capacityBytes();
+        memory.countBy(delayedBytes::get);
     }
 
     /** Whether no send is delayed. */

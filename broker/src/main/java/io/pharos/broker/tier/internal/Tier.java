@@ -111,6 +111,11 @@ public final class Tier implements MasterService, AutoCloseable {
         return context == null || context.bucketClock().confirms();
     }
 
+    /** The estimated heap of what was read from the tier. */
+    public long cachedBytes() {
+        return context == null ? 0 : context.packs().cachedBytes();
+    }
+
     public StateComponent state() {
         return state;
     }

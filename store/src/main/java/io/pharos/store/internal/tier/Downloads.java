@@ -130,6 +130,10 @@ final class Downloads implements AutoCloseable {
         return parts.get(0);
     }
 
+    long cachedBytes() {
+        return ranges.weight();
+    }
+
     /** The next reader downloads the block again. */
     void forget(Pack pack, Block block) {
         ranges.remove(new Place(pack, block));

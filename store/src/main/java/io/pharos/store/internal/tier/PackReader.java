@@ -44,6 +44,11 @@ public final class PackReader implements AutoCloseable {
         blocks = new WeightedCache<>(cacheBytes * 3 / 8);
     }
 
+    /** The estimated heap of all caches. */
+    public long cachedBytes() {
+        return downloads.cachedBytes() + roots.weight() + pages.weight() + blocks.weight();
+    }
+
     PackIndex index(Pack pack) throws IOException {
         Downloads.Place place = new Downloads.Place(pack, pack.root());
         PackIndex index = roots.get(place);

@@ -38,6 +38,10 @@ final class WeightedCache<K, V> {
         }
     }
 
+    synchronized long weight() {
+        return weight;
+    }
+
     synchronized void remove(K key) {
         Weighted<V> entry = entries.remove(key);
         weight -= entry == null ? 0 : entry.weight;

@@ -12,6 +12,7 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.broker.quota.internal.ConnectionQuota;
 import io.pharos.broker.quota.internal.CreationQuota;
 import io.pharos.broker.quota.internal.Creators;
@@ -96,7 +97,7 @@ public final class QuotaFeature implements Feature {
                 context.clock(),
                 () -> maxDelayNanos,
                 () -> stopping);
-        sends = new SendThrottle(shared, context.memory().heapBytes());
+        sends = new SendThrottle(shared, context.memory().reserve(MemoryPool.Use.DELAYED_SENDS));
         reads = new ReadThrottle(shared);
         connections = new ConnectionQuota(
                 shared.usages(), shared.stats(), id -> core.portGuard().isOpen(id));

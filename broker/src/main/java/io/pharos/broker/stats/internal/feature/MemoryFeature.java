@@ -22,6 +22,19 @@ public record MemoryFeature(MemoryBudget budget) implements Feature {
                             List.of("table"),
                             all -> budget.accounts()
                                     .forEach(account -> all.call((double) account.usedBytes(), account.name())));
+            metrics.server()
+                    .gauges(
+                            "pharos_memory_pool_capacity_bytes",
+                            "Memory that is reserved for each pool.",
+                            List.of("pool"),
+                            all -> budget.pools()
+                                    .forEach(pool -> all.call((double) pool.capacityBytes(), pool.name())));
+            metrics.server()
+                    .gauges(
+                            "pharos_memory_pool_used_bytes",
+                            "Estimated use of each pool.",
+                            List.of("pool"),
+                            all -> budget.pools().forEach(pool -> all.call((double) pool.usedBytes(), pool.name())));
         });
     }
 }

@@ -10,6 +10,7 @@ import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.Tier;
@@ -32,9 +33,6 @@ public final class TierFeature implements Feature {
 
     private static final Duration DIRECTORY_WAIT = Duration.ofSeconds(20);
 
-    /** The caches get one part in this many of the heap. */
-    private static final int CACHE_SHARE = 8;
-
     private final boolean configured;
     private final boolean hasWork;
     private final long localBytes;
@@ -48,6 +46,7 @@ public final class TierFeature implements Feature {
         configured = TierKeys.isConfigured(config);
         hasWork = !url.isEmpty();
         localBytes = config.get(TierKeys.LOCAL_BYTES);
+        MemoryPool cache = context.memory().reserve(MemoryPool.Use.TIER_CACHE);
         TierSettings settings = new TierSettings(
                 config.get(BrokerKeys.BROKER_CLUSTER_NAME),
                 config.get(BrokerKeys.BROKER_NAME),
@@ -55,7 +54,7 @@ public final class TierFeature implements Feature {
                 localBytes,
                 config.get(TierKeys.BACKUP),
                 url.equals(TierKeys.OFF),
-                context.memory().heapBytes() / CACHE_SHARE,
+                cache.capacityBytes(),
                 ObjectStores.isS3(url) ? BUCKET_WAIT : DIRECTORY_WAIT);
         ObjectStore objects = configured ? ObjectStores.open(url, S3Keys.settings(config)) : null;
         tier = new Tier(
@@ -66,6 +65,7 @@ public final class TierFeature implements Feature {
                 retention::retentionMillis,
                 context.memory().open("tier", MemoryBudget.Kind.STORED, 1),
                 context.clock());
+        cache.countBy(tier::cachedBytes);
         retention.confirmClockBy(tier::isClockConfirmed);
     }
 
