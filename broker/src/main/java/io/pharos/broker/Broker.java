@@ -111,7 +111,13 @@ public final class Broker implements AutoCloseable {
                 planes.rules().withSigners(users::signer), planes.credentials(), planes.peerCredential());
         Arrivals arrivals = new Arrivals();
         StorageFeature storage = new StorageFeature(
-                config, new PendingRestore(), arrivals, threads.delaying(), threads.snapshots(), clock);
+                config,
+                new PendingRestore(),
+                arrivals,
+                threads.delaying(),
+                threads.snapshots(),
+                threads.state(),
+                clock);
         features = new Assembly(config, storage, access.rules(), threads, arrivals);
         LogLimiter logLimiter = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
         try {
@@ -160,9 +166,9 @@ public final class Broker implements AutoCloseable {
         features.add(new MemoryFeature(context.memory()));
         var topicsFeature = features.add(new TopicsFeature(context, storage));
         Topics topics = topicsFeature.table();
-        var retention = features.add(new RetentionFeature(context, storage, topics));
-        var tier = features.add(new TierFeature(context, storage, retention));
-        features.add(new UsageFeature(context, store, topics, retention.policy(), tier));
+        var retention = features.add(new RetentionFeature(context, storage, topics, threads.retention()));
+        var tier = features.add(new TierFeature(context, storage, retention, threads.tier()));
+        features.add(new UsageFeature(context, store, topics, retention.policy(), tier, threads.verifying()));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
         var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));
@@ -214,6 +220,7 @@ public final class Broker implements AutoCloseable {
                 topics,
                 groups,
                 new LiteFeature.Peers(registry, polls, send, pops, stats),
+                threads.lite(),
                 threads.reading()));
         features.add(new TraceFeature(
                 context,

@@ -4,6 +4,8 @@ import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.TierKeys;
+import io.pharos.broker.tier.internal.feature.TierFeature;
 import io.pharos.protocol.broker.BrokerRequests;
 import io.pharos.remoting.BindFailed;
 import io.pharos.remoting.WorkerPool;
@@ -11,22 +13,30 @@ import io.pharos.server.HttpSetup;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.Vitals;
 import io.pharos.server.http.HttpEndpoint;
+import io.pharos.store.internal.tier.TierPools;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads and services that start before the rest of a broker and stop after it.
+ * The threads and services that start before the rest of a broker and stop after it. Features close {@code state},
+ * {@code lite}, {@code retention} and {@code tier} earlier, each at its stage of a stop.
  *
  * @param timer runs short tasks: call timeouts, long polls and the client registry
  * @param delaying runs scheduled work
  * @param persistence writes small files: offsets, credentials
  * @param snapshots writes the snapshots of the state log
  * @param popping serves pops that were woken
+ * @param state applies confirmed state records
+ * @param lite serves lite topics, and reads their index
+ * @param retention advances the minimum offsets of topics
+ * @param tier writes to the second tier, and reads from it
  * @param admin serves admin requests, which may take long
  * @param creating creates the topics and groups that a first message or heartbeat waits for
  * @param lookups runs single disk lookups for clients: offsets by time, messages that consumers send back
@@ -41,6 +51,10 @@ record BrokerThreads(
         EventLoop persistence,
         EventLoop snapshots,
         EventLoop popping,
+        EventLoop state,
+        EventLoop lite,
+        EventLoop retention,
+        TierFeature.Threads tier,
         WorkerPool admin,
         WorkerPool creating,
         WorkerPool lookups,
@@ -76,6 +90,11 @@ record BrokerThreads(
                     new EventLoop("offsets"),
                     new EventLoop("snapshots"),
                     new EventLoop("pop"),
+                    new EventLoop("state"),
+                    new EventLoop("lite"),
+                    new EventLoop("retention"),
+                    new TierFeature.Threads(
+                            config.get(TierKeys.URL).isEmpty() ? null : new EventLoop("tier"), new TierPools()),
                     pool("admin"),
                     pool("creating"),
                     pool("lookups"),
@@ -131,6 +150,15 @@ record BrokerThreads(
         return new WorkerPool(name, POOL_THREADS, POOL_QUEUE);
     }
 
+    /** Gives each verification of the second tier a thread of its own. A stop does not wait for it. */
+    Executor verifying() {
+        return task -> {
+            Thread thread = new Thread(task, "tier-verify");
+            thread.setDaemon(true);
+            thread.start();
+        };
+    }
+
     /** Stops the threads that change state, after they have finished their queued tasks. */
     void stopWorkers() {
         lookups.close();
@@ -147,6 +175,12 @@ record BrokerThreads(
     /** Stops all threads and the HTTP endpoint. */
     void end() {
         stopWorkers();
+        // After a failed startup, no feature may have closed these.
+        tier.reads().close();
+        Optional.ofNullable(tier.work()).ifPresent(EventLoop::close);
+        retention.close();
+        lite.close();
+        state.close();
         if (http != null) {
             http.close();
         }

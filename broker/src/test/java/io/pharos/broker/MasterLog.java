@@ -1,6 +1,7 @@
 package io.pharos.broker;
 
 import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
@@ -57,7 +58,7 @@ public final class MasterLog implements AutoCloseable {
         StoreSettings settings =
                 StoreSettings.in(directory, Host.parse("127.0.0.1:10911")).withSizes(segmentBytes, 1_000);
         store = MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 20, clock, arrivals);
-        state = new StateLog(store, directory.resolve("state"), FileOps.system(), clock);
+        state = new StateLog(store, directory.resolve("state"), FileOps.system(), new EventLoop("state"), clock);
         role = new Role();
         crashPoint = new CrashPoint();
         state.register(crashPoint);

@@ -12,6 +12,7 @@ import io.pharos.store.internal.tier.PackName;
 import io.pharos.store.internal.tier.PackReader;
 import io.pharos.store.internal.tier.PackWriter;
 import io.pharos.store.internal.tier.QueueSpan;
+import io.pharos.store.internal.tier.TierPools;
 import io.pharos.store.internal.tier.TierReader;
 import io.pharos.store.internal.tier.Window;
 import io.pharos.testkit.ManualClock;
@@ -30,6 +31,7 @@ final class TieredStore implements AutoCloseable {
     final TierReader reader;
     final PackReader packs;
 
+    private final TierPools pools = new TierPools();
     private final MessageStore store;
     private final Path directory;
 
@@ -41,10 +43,15 @@ final class TieredStore implements AutoCloseable {
         this.store = store;
         this.directory = directory;
         objects = ObjectStores.open("file://" + directory.resolve("bucket"), S3Settings.DEFAULTS);
-        packs = new PackReader(objects, directory.resolve("indexes"), 32 << 20, Duration.ofMinutes(1));
-        reader = new TierReader(() -> catalog, packs, clock);
+        packs = new PackReader(
+                objects, directory.resolve("indexes"), 32 << 20, Duration.ofMinutes(1), pools.downloads());
+        reader = readerOf(catalog, clock);
         catalog.apply(new CatalogChange.Claim(new Catalog.Identity("store", 0)), 0);
         store.localTier().attach(reader, catalog::uploadedTo, localBytes);
+    }
+
+    TierReader readerOf(Catalog listing, Clock clock) {
+        return new TierReader(() -> listing, packs, pools.prefetches(), clock);
     }
 
     /** Uploads one window of up to 512 MiB. */
@@ -70,7 +77,6 @@ final class TieredStore implements AutoCloseable {
 
     @Override
     public void close() {
-        reader.close();
-        packs.close();
+        pools.close();
     }
 }

@@ -131,17 +131,16 @@ class TieredStoreTest {
             tier.catalog.writeTo(snapshot);
             Catalog restored = Catalog.readFrom(new ByteArrayInputStream(snapshot.toByteArray()));
             Pack first = restored.packs().get(0);
-            try (TierReader reader = new TierReader(() -> restored, tier.packs, clock)) {
-                for (int offset : List.of(1, 0, 2)) {
-                    assertThat(StoreRig.body(reader.messageAt(quiet, offset))).isEqualTo("m" + 20 * offset);
-                }
-                assertThat(directory.resolve("indexes").toFile().list()).hasSize(3);
-
-                restored.apply(new CatalogChange.Expire(first, tier.packs.spans(first)), 0);
-                assertThat(StoreRig.body(reader.read(quiet, 1).get(0))).isEqualTo("m20");
-                assertThat(reader.endOffset(quiet)).isEqualTo(3);
-                assertThat(directory.resolve("indexes").toFile().list()).hasSize(3);
+            TierReader reader = tier.readerOf(restored, clock);
+            for (int offset : List.of(1, 0, 2)) {
+                assertThat(StoreRig.body(reader.messageAt(quiet, offset))).isEqualTo("m" + 20 * offset);
             }
+            assertThat(directory.resolve("indexes").toFile().list()).hasSize(3);
+
+            restored.apply(new CatalogChange.Expire(first, tier.packs.spans(first)), 0);
+            assertThat(StoreRig.body(reader.read(quiet, 1).get(0))).isEqualTo("m20");
+            assertThat(reader.endOffset(quiet)).isEqualTo(3);
+            assertThat(directory.resolve("indexes").toFile().list()).hasSize(3);
         }
     }
 
@@ -308,15 +307,14 @@ class TieredStoreTest {
             tier.upload(topic -> 1);
             await().until(() -> store.logStart() > 0);
 
-            try (TierReader reader = new TierReader(() -> outdated, tier.packs, clock)) {
-                store.localTier().attach(reader, outdated::uploadedTo, 1);
-                assertThat(store.read("T", 0, 0, 1, 1 << 20, TagFilter.ALL).messages())
-                        .isOne();
-                assertThatThrownBy(() -> store.read("T", 0, 1, 1, 1 << 20, TagFilter.ALL))
-                        .hasMessageContaining("before its commit log starts");
-                assertThatThrownBy(() -> store.read("Unlisted", 0, 0, 1, 1 << 20, TagFilter.ALL))
-                        .hasMessageContaining("before its commit log starts");
-            }
+            TierReader reader = tier.readerOf(outdated, clock);
+            store.localTier().attach(reader, outdated::uploadedTo, 1);
+            assertThat(store.read("T", 0, 0, 1, 1 << 20, TagFilter.ALL).messages())
+                    .isOne();
+            assertThatThrownBy(() -> store.read("T", 0, 1, 1, 1 << 20, TagFilter.ALL))
+                    .hasMessageContaining("before its commit log starts");
+            assertThatThrownBy(() -> store.read("Unlisted", 0, 0, 1, 1 << 20, TagFilter.ALL))
+                    .hasMessageContaining("before its commit log starts");
         }
     }
 

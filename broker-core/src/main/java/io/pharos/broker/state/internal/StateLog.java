@@ -36,7 +36,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     private final MessageStore store;
     private final ReplicaLog log;
-    private final EventLoop thread = new EventLoop("state");
+    private final EventLoop thread;
     private final AppendedRanges ranges = new AppendedRanges();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::offset));
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -58,7 +58,8 @@ public final class StateLog implements StateWriter, AutoCloseable {
     private record Waiter(long offset, CompletableFuture<Void> future) {}
 
     /** Creates a state log whose snapshots are in a directory. */
-    public StateLog(MessageStore store, Path directory, FileOps files, Clock clock) {
+    public StateLog(MessageStore store, Path directory, FileOps files, EventLoop thread, Clock clock) {
+        this.thread = thread;
         this.store = store;
         log = store.log();
         snapshots = new Snapshots(

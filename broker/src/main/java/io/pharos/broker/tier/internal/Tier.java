@@ -12,6 +12,7 @@ import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
 import io.pharos.store.internal.tier.Pack;
 import io.pharos.store.internal.tier.PackReader;
+import io.pharos.store.internal.tier.TierPools;
 import io.pharos.store.internal.tier.TierReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ public final class Tier implements MasterService, AutoCloseable {
     private final Clock clock;
     private final TierState state = new TierState();
     private final @Nullable TierContext context;
+    private final TierPools pools;
     private final TierReader reader;
     private final Backlog backlog;
     private final UploadedByMaster uploadedByMaster = new UploadedByMaster();
@@ -60,6 +62,7 @@ public final class Tier implements MasterService, AutoCloseable {
      * @param objects null if none is configured; closed with this tier
      * @param retentionMillis a topic's retention; {@link Long#MAX_VALUE} for no limit
      * @param memory counts the catalog, in bytes
+     * @param pools closed with this tier, before the object store that they call
      */
     public Tier(
             TierSettings settings,
@@ -68,10 +71,12 @@ public final class Tier implements MasterService, AutoCloseable {
             @Nullable ObjectStore objects,
             ToLongFunction<String> retentionMillis,
             MemoryAccount memory,
+            TierPools pools,
             Clock clock) {
         this.settings = settings;
         this.store = store;
         this.log = log;
+        this.pools = pools;
         this.clock = clock;
         memory.countBy(() -> state.catalog().heapBytes());
         // Other tables must not stop the uploads of a small catalog, or the disk would fill.
@@ -85,12 +90,12 @@ public final class Tier implements MasterService, AutoCloseable {
                         log,
                         state,
                         objects,
-                        new PackReader(objects, indexes, settings.cacheBytes(), settings.readWait()),
+                        new PackReader(objects, indexes, settings.cacheBytes(), settings.readWait(), pools.downloads()),
                         new BucketClock(objects, clock),
                         retentionMillis,
                         mayGrow,
                         clock);
-        reader = new TierReader(state::catalog, context == null ? null : context.packs(), clock);
+        reader = new TierReader(state::catalog, context == null ? null : context.packs(), pools.prefetches(), clock);
         backlog = new Backlog(store.log(), state);
         tidyNanos = clock.monotonicNanos();
         store.localTier()
@@ -284,9 +289,8 @@ public final class Tier implements MasterService, AutoCloseable {
     @Override
     public void close() {
         stop();
-        reader.close();
+        pools.close();
         if (context != null) {
-            context.packs().close();
             context.objects().close();
         }
     }

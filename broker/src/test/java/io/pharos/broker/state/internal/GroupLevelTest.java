@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
 import io.pharos.broker.MessagingFixture;
@@ -44,7 +45,8 @@ class GroupLevelTest {
     }
 
     private StateLog create(StateComponent... components) {
-        StateLog state = new StateLog(broker.store, folder.resolve("state"), FileOps.system(), broker.clock);
+        StateLog state = new StateLog(
+                broker.store, folder.resolve("state"), FileOps.system(), new EventLoop("state"), broker.clock);
         List.of(components).forEach(state::register);
         state.onStale(() -> stale.set(true));
         return state;

@@ -3,6 +3,7 @@ package io.pharos.broker.state.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.broker.pull.PullSettings;
@@ -23,7 +24,12 @@ class StateLogDemotionTest {
     void demotionDuringACatchUpSkipsNoRecord() throws Exception {
         try (MessagingFixture broker =
                         new MessagingFixture(folder.resolve("store"), new PullSettings(true, 1_000, true, 100), false);
-                StateLog state = new StateLog(broker.store, folder.resolve("state"), FileOps.system(), broker.clock)) {
+                StateLog state = new StateLog(
+                        broker.store,
+                        folder.resolve("state"),
+                        FileOps.system(),
+                        new EventLoop("state"),
+                        broker.clock)) {
             Thread demotion = new Thread(state::follow);
             Recorder recorder = new Recorder(() -> {
                 demotion.start();

@@ -20,6 +20,7 @@ import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
 import io.pharos.store.internal.tier.Pack;
 import io.pharos.store.internal.tier.PackReader;
+import io.pharos.store.internal.tier.TierPools;
 import io.pharos.store.internal.tier.TierReader;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
@@ -186,8 +187,9 @@ class TierFaultTest {
     private void checkMessages(TierNode node) throws IOException {
         Catalog catalog = node.catalog();
         assertThat(node.log.store().logStart()).isLessThanOrEqualTo(catalog.uploadedTo());
-        try (PackReader packs = new PackReader(real, folder.resolve("indexes"), 1 << 22, readWait);
-                TierReader reader = new TierReader(() -> catalog, packs, clock)) {
+        try (TierPools pools = new TierPools()) {
+            PackReader packs = new PackReader(real, folder.resolve("indexes"), 1 << 22, readWait, pools.downloads());
+            TierReader reader = new TierReader(() -> catalog, packs, pools.prefetches(), clock);
             for (Map.Entry<QueueKey, List<Sent>> queue : sent.entrySet()) {
                 List<Sent> uploaded = queue.getValue().stream()
                         .filter(each -> each.endOffset <= catalog.uploadedTo())

@@ -9,6 +9,7 @@ import io.pharos.store.Appended;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.replica.ReplicaLog;
 import io.pharos.store.internal.tier.Catalog;
+import io.pharos.store.internal.tier.TierPools;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +53,7 @@ final class TierNode implements AutoCloseable {
                     objects,
                     topic -> retentions.getOrDefault(topic, Duration.ofDays(3)).toMillis(),
                     MemoryAccount.unlimited(),
+                    new TierPools(),
                     clock);
             log.state().register(next.state());
             log.role().register(next);

@@ -2,6 +2,7 @@ package io.pharos.broker.transaction.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.broker.FullDisk;
 import io.pharos.broker.MessagingFixture;
@@ -52,7 +53,11 @@ class TransactionChecksTest {
         List<String> checked = new ArrayList<>();
         try (MessagingFixture broker = new MessagingFixture(root, new PullSettings(true, 1_000, true, 100), false);
                 StateLog state = new StateLog(
-                        broker.store, Files.createTempDirectory(folder, "state"), FileOps.system(), broker.clock)) {
+                        broker.store,
+                        Files.createTempDirectory(folder, "state"),
+                        FileOps.system(),
+                        new EventLoop("state"),
+                        broker.clock)) {
             MessageStore store = broker.store;
             TransactionTable table = new TransactionTable(store, visitor -> {});
             state.register(table);

@@ -5,28 +5,25 @@ import io.pharos.store.internal.object.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Downloads blocks on threads of its own, once for all readers that want them. A reader waits only briefly, and only if
+ * Downloads blocks on an executor, once for all readers that want them. A reader waits only briefly, and only if
  * its thread's {@link RemoteWaits.Policy} allows it. The download continues, and the reader's retry finds it.
  */
-final class Downloads implements AutoCloseable {
-    private static final int THREADS = 8;
-    private static final int MAX_WAITING = 256;
+final class Downloads {
     private static final int ENTRY_BYTES = 200;
 
     private static final long WAIT_WHILE_SLOW_MILLIS = 50;
 
     private final ObjectStore objects;
     private final long waitMillis;
-    private final ThreadPoolExecutor threads = pool("tier-download", THREADS, MAX_WAITING);
+    private final Executor threads;
     private final WeightedCache<Place, CompletableFuture<byte[]>> ranges;
 
     /** The last download that a reader gave up on. */
@@ -39,21 +36,11 @@ final class Downloads implements AutoCloseable {
         }
     }
 
-    Downloads(ObjectStore objects, long cacheBytes, Duration wait) {
+    Downloads(ObjectStore objects, long cacheBytes, Duration wait, Executor threads) {
+        this.threads = threads;
         waitMillis = wait.toMillis();
         this.objects = objects;
         ranges = new WeightedCache<>(cacheBytes);
-    }
-
-    static ThreadPoolExecutor pool(String name, int size, int capacity) {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(capacity), task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /** The unchecked bytes of the first of some adjacent blocks. If it must be downloaded, the others come with it. */
@@ -137,10 +124,5 @@ final class Downloads implements AutoCloseable {
     /** The next reader downloads the block again. */
     void forget(Pack pack, Block block) {
         ranges.remove(new Place(pack, block));
-    }
-
-    @Override
-    public void close() {
-        threads.shutdownNow();
     }
 }

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 
 /** Reads the parts of packs, through bounded caches. Returns nothing that has not passed its checksum. Thread-safe. */
-public final class PackReader implements AutoCloseable {
+public final class PackReader {
     /** One download takes further blocks of its queue up to this length. */
     private static final int RANGE_BYTES = 1024 * 1024;
 
@@ -35,9 +36,10 @@ public final class PackReader implements AutoCloseable {
      * @param indexDirectory for local copies of indexes
      * @param cacheBytes heap for all caches together
      * @param wait how long a read waits for a download before it fails
+     * @param downloading calls the object store
      */
-    public PackReader(ObjectStore objects, Path indexDirectory, long cacheBytes, Duration wait) {
-        downloads = new Downloads(objects, cacheBytes * 3 / 8, wait);
+    public PackReader(ObjectStore objects, Path indexDirectory, long cacheBytes, Duration wait, Executor downloading) {
+        downloads = new Downloads(objects, cacheBytes * 3 / 8, wait, downloading);
         indexFiles = new IndexFiles(indexDirectory);
         roots = new WeightedCache<>(cacheBytes / 8);
         pages = new WeightedCache<>(cacheBytes / 8);
@@ -193,10 +195,5 @@ public final class PackReader implements AutoCloseable {
             }
             next += range.size();
         }
-    }
-
-    @Override
-    public void close() {
-        downloads.close();
     }
 }

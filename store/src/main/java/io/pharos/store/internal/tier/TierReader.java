@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Reads messages from the second tier. An empty result means that the catalog has no such message: an outage or a wrong
  * checksum is always an {@link IOException}. Thread-safe. A method that declares that exception may block.
  */
-public final class TierReader implements AutoCloseable {
+public final class TierReader {
     /** A key query searches the newest packs of its topic and time range, up to this many. */
     public static final int MAX_KEY_PACKS = 1_024;
 
@@ -33,12 +33,11 @@ public final class TierReader implements AutoCloseable {
     private static final Duration KEY_SEARCH_TIME = Duration.ofSeconds(2);
     private static final int MAX_CURSORS = 8_192;
     private static final int PREFETCHED_PACKS = 2;
-    private static final int PREFETCH_THREADS = 4;
 
     private final Supplier<Catalog> catalog;
     private final Clock clock;
     private final @Nullable PackReader packs;
-    private final ThreadPoolExecutor prefetching = Downloads.pool("tier-prefetch", PREFETCH_THREADS, 64);
+    private final Executor prefetching;
     private final LongAdder failures = new LongAdder();
 
     /** For a queue and the offset at which a read has ended, the start of the window in which it ended. */
@@ -53,7 +52,8 @@ public final class TierReader implements AutoCloseable {
     }
 
     /** Creates a reader; without {@code packs}, every read of a tiered message fails. */
-    public TierReader(Supplier<Catalog> catalog, @Nullable PackReader packs, Clock clock) {
+    public TierReader(Supplier<Catalog> catalog, @Nullable PackReader packs, Executor prefetching, Clock clock) {
+        this.prefetching = prefetching;
         this.clock = clock;
         this.catalog = catalog;
         this.packs = packs;
@@ -316,7 +316,7 @@ public final class TierReader implements AutoCloseable {
                         .orElseThrow();
             }
             Pack pack = searched.get(i);
-            Pack later = searched.get(Math.min(searched.size() - 1, i + 2 * PREFETCH_THREADS));
+            Pack later = searched.get(Math.min(searched.size() - 1, i + 2 * TierPools.PREFETCH_THREADS));
             boolean continues = counted(reader -> {
                 prefetch(() -> reader.prefetchKey(later, hash));
                 for (int block :
@@ -349,10 +349,5 @@ public final class TierReader implements AutoCloseable {
             failures.add(RemoteWaits.isPending(failure) ? 0 : 1);
             throw failure;
         }
-    }
-
-    @Override
-    public void close() {
-        prefetching.shutdownNow();
     }
 }

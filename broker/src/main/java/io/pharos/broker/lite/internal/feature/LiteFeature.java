@@ -85,7 +85,7 @@ public final class LiteFeature implements Feature, LiteRules {
     private final List<Scheduler.Cancellation> periodic = new CopyOnWriteArrayList<>();
 
     /** Reads of the index may wait for the disk, so they do not share the thread of other pops. */
-    private final EventLoop loop = new EventLoop("lite");
+    private final EventLoop loop;
 
     /** The other features that it works with. */
     public record Peers(Clients clients, LongPolls polls, SendFeature send, PopFeature pops, Statistics statistics) {}
@@ -96,7 +96,9 @@ public final class LiteFeature implements Feature, LiteRules {
             Topics topics,
             Groups groups,
             Peers peers,
+            EventLoop loop,
             Executor reading) {
+        this.loop = loop;
         this.context = context;
         this.storage = storage;
         this.topics = topics;

@@ -22,10 +22,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +44,11 @@ public final class RetentionFeature implements Feature {
     private final Expirer expirer;
     private volatile Expirer.Leases leases = cutoffs -> Map.of();
     private volatile BooleanSupplier isClockConfirmed = () -> true;
-    private volatile @Nullable EventLoop thread;
+    private final EventLoop thread;
 
-    public RetentionFeature(FeatureContext context, StorageFeature storage, Topics topics) {
+    /** Creates the feature, which closes {@code thread} when the broker stops. */
+    public RetentionFeature(FeatureContext context, StorageFeature storage, Topics topics, EventLoop thread) {
+        this.thread = thread;
         this.storage = storage;
         this.topics = topics;
         memory = context.memory().open("retention", MemoryBudget.Kind.STORED, 1).countBy(table::bytes);
@@ -104,7 +104,7 @@ public final class RetentionFeature implements Feature {
         broker.onStart(this::start);
         broker.onStop(StopStage.FINISH, report -> {
             expirer.stop();
-            Optional.ofNullable(thread).ifPresent(EventLoop::close);
+            thread.close();
         });
     }
 
@@ -120,9 +120,7 @@ public final class RetentionFeature implements Feature {
                             .map(Quoted::bounded)
                             .collect(Collectors.joining(",")));
         }
-        EventLoop started = new EventLoop("retention");
-        thread = started;
-        var unused = started.every(PERIOD, expirer::run);
+        var unused = thread.every(PERIOD, expirer::run);
     }
 
     public RetentionPolicy policy() {

@@ -1,6 +1,7 @@
 package io.pharos.broker.storage.internal.feature;
 
 import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerConfig;
@@ -60,6 +61,7 @@ public final class StorageFeature implements Feature {
      * Opens the store, which keeps a second broker out of the directory.
      *
      * @param delaying runs a master's scheduled work
+     * @param applying applies state records; closed with the state log
      * @throws IOException of one line that names what cannot be used, and the remedy
      */
     public StorageFeature(
@@ -68,6 +70,7 @@ public final class StorageFeature implements Feature {
             ArrivalListener arrivals,
             Scheduler delaying,
             Scheduler snapshots,
+            EventLoop applying,
             Clock clock)
             throws IOException {
         this.config = config;
@@ -81,7 +84,7 @@ public final class StorageFeature implements Feature {
                 start.get(BrokerKeys.FORCE_STORE_TAKEOVER));
         restore.prepareLog(StoreSetup.of(start), clock);
         store = openStore(start, config.live(), arrivals, clock);
-        state = new StateLog(store, start.configFolder().resolve("state"), FileOps.system(), clock);
+        state = new StateLog(store, start.configFolder().resolve("state"), FileOps.system(), applying, clock);
         scheduler = new WorkLoop(delaying, clock, state::applied);
     }
 

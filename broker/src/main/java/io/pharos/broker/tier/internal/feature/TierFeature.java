@@ -19,6 +19,7 @@ import io.pharos.broker.tier.internal.TierStatus;
 import io.pharos.broker.tier.internal.TierVerification;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.internal.tier.TierPools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -34,17 +35,23 @@ public final class TierFeature implements Feature {
     private static final Duration DIRECTORY_WAIT = Duration.ofSeconds(20);
 
     private final boolean configured;
-    private final boolean hasWork;
     private final long localBytes;
     private final Tier tier;
-    private volatile @Nullable EventLoop thread;
+    private final @Nullable EventLoop thread;
 
-    public TierFeature(FeatureContext context, StorageFeature storage, RetentionFeature retention) throws IOException {
+    /**
+     * The tier's executors, which it closes when the broker stops.
+     *
+     * @param work uploads and deletes; null if {@code tieredStoreUrl} is empty
+     */
+    public record Threads(@Nullable EventLoop work, TierPools reads) {}
 
+    public TierFeature(FeatureContext context, StorageFeature storage, RetentionFeature retention, Threads threads)
+            throws IOException {
         BrokerConfig config = context.config().get();
         String url = config.get(TierKeys.URL);
         configured = TierKeys.isConfigured(config);
-        hasWork = !url.isEmpty();
+        thread = threads.work();
         localBytes = config.get(TierKeys.LOCAL_BYTES);
         MemoryPool cache = context.memory().reserve(MemoryPool.Use.TIER_CACHE);
         TierSettings settings = new TierSettings(
@@ -64,6 +71,7 @@ public final class TierFeature implements Feature {
                 objects,
                 retention::retentionMillis,
                 context.memory().open("tier", MemoryBudget.Kind.STORED, 1),
+                threads.reads(),
                 context.clock());
         cache.countBy(tier::cachedBytes);
         retention.confirmClockBy(tier::isClockConfirmed);
@@ -75,17 +83,14 @@ public final class TierFeature implements Feature {
         broker.masterService(tier);
         broker.onRecover(tier::resumeLostQueues);
         broker.onStart(() -> {
-            if (hasWork) {
-                EventLoop loop = new EventLoop("tier");
-                thread = loop;
-                loop.every(PERIOD, this::work);
+            if (thread != null) {
+                thread.every(PERIOD, this::work);
             }
         });
         broker.onStop(StopStage.QUIESCE, report -> {
             tier.close();
-            EventLoop loop = thread;
-            if (loop != null) {
-                loop.close();
+            if (thread != null) {
+                thread.close();
             }
         });
     }

@@ -46,12 +46,19 @@ public final class UsageFeature implements Feature {
 
     private final Clock clock;
     private final TierFeature tier;
+    private final Executor verifying;
     private final StorageReport report;
     private final LongSupplier windowSeconds;
     private final AtomicBoolean isVerifying = new AtomicBoolean();
 
     public UsageFeature(
-            FeatureContext context, MessageStore store, Topics topics, RetentionPolicy retention, TierFeature tier) {
+            FeatureContext context,
+            MessageStore store,
+            Topics topics,
+            RetentionPolicy retention,
+            TierFeature tier,
+            Executor verifying) {
+        this.verifying = verifying;
         this.tier = tier;
         clock = context.clock();
         report = new StorageReport(store, topics, retention, tier, clock);
@@ -83,11 +90,7 @@ public final class UsageFeature implements Feature {
                     ResponseCode.SYSTEM_ERROR,
                     "an earlier verification still runs; the broker's log will have its result");
         }
-        return CompletableFuture.supplyAsync(() -> verifyNow(deep), task -> {
-            Thread thread = new Thread(task, "tier-verify");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return CompletableFuture.supplyAsync(() -> verifyNow(deep), verifying);
     }
 
     private Reply verifyNow(boolean deep) {
