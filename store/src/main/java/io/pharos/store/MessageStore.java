@@ -1,13 +1,10 @@
 package io.pharos.store;
 
 import io.pharos.base.Clock;
-import io.pharos.base.EventLoop;
-import io.pharos.base.Scheduler;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.batch.PlainBatch;
 import io.pharos.store.internal.file.DiskSpace;
-import io.pharos.store.internal.file.StoreDirectory;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.queue.ConsumeQueue;
 import io.pharos.store.internal.queue.Expiry;
@@ -18,18 +15,14 @@ import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.ReplicaLog;
 import io.pharos.store.internal.tier.LocalTier;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores messages on disk: they are appended to one commit log, and found by queue and offset. Thread-safe.
@@ -41,60 +34,38 @@ public final class MessageStore implements AutoCloseable {
     /** As the message count of a read: only the limits on bytes and scanned entries apply. */
     public static final int NO_COUNT_LIMIT = -1;
 
-    private static final Logger LOG = LoggerFactory.getLogger(MessageStore.class);
-    private static final Duration WRITE_PERIOD = Duration.ofMillis(200);
-    private static final Duration DISK_CHECK_PERIOD = Duration.ofSeconds(1);
-    private static final Duration CHECKPOINT_PERIOD = Duration.ofSeconds(10);
-
-    /** How long a shutdown may spend flushing consume queues. The next startup rebuilds the rest from the log. */
-    private static final Duration FULL_CHECKPOINT_TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Duration OVERDUE_PERIOD = Duration.ofMillis(250);
-
-    private volatile StoreSettings settings;
-    private Scheduler.@Nullable Cancellation periodicFlush;
-    private final StoreDirectory directory;
+    private final StoreParts parts;
+    private final StoreLifecycle lifecycle;
     private final CommitLog log;
     private final Queues queues;
     private final QueueReader reader;
     private final LogWriter writer;
-    private final @Nullable GroupCommit commit;
-    private final LogFlusher flusher;
-    private final Checkpoints checkpoints;
     private final Retention retention;
-    private final EventLoop flushing;
-    private final EventLoop indexing;
     private final StoreReplica replica;
     private final TopicDeletion deletion;
-    private volatile boolean clean;
-    private final AtomicBoolean closing = new AtomicBoolean();
     private final StoreLoader.Opened opened;
 
-    private MessageStore(
-            StoreSettings settings,
-            StoreDirectory directory,
-            StoreLoader.Opened opened,
-            QueueReader reader,
-            LogWriter writer,
-            Retention retention,
-            Clock clock) {
-        this.settings = settings;
-        this.directory = directory;
-        this.opened = opened;
-        this.reader = reader;
-        this.writer = writer;
-        this.retention = retention;
+    private MessageStore(StoreSettings settings, StoreParts parts) {
+        this.parts = parts;
+        opened = parts.opened();
+        reader = parts.reader();
+        writer = parts.writer();
+        retention = parts.retention();
         log = opened.log();
         queues = opened.queues();
-        flusher = new LogFlusher(log, settings, clock, writer);
-        checkpoints = new Checkpoints(settings, opened, writer, flusher, clock);
-        commit = settings.syncFlush() ? new GroupCommit(writer, log) : null;
-        flushing = new EventLoop("store-flush");
-        indexing = new EventLoop("store-index");
-        deletion = new TopicDeletion(queues, writer, this::checkpoint);
-        Truncation truncation = new Truncation(opened, writer, flusher, checkpoints, indexing);
+        lifecycle = new StoreLifecycle(parts, settings);
+        deletion = new TopicDeletion(queues, writer, lifecycle::checkpoint);
+        Truncation truncation =
+                new Truncation(opened, writer, parts.flusher(), parts.checkpoints(), lifecycle.indexing());
         replica = new StoreReplica(
-                opened, writer, flusher, retention, truncation, reader.corruptRecords(), settings, directory.crashed());
+                opened,
+                writer,
+                parts.flusher(),
+                retention,
+                truncation,
+                reader.corruptRecords(),
+                settings,
+                parts.directory().crashed());
     }
 
     /** Opens a store with Apache RocketMQ's default {@link RetentionSettings}. */
@@ -131,8 +102,10 @@ public final class MessageStore implements AutoCloseable {
             ArrivalListener arrivals,
             DiskSpace disk)
             throws IOException {
-        return load(settings, retention, limits, memoryBytes, clock, arrivals, disk)
-                .startTasks();
+        MessageStore store = new MessageStore(
+                settings, StoreParts.load(settings, retention, limits, memoryBytes, clock, arrivals, disk));
+        store.lifecycle.start();
+        return store;
     }
 
     /** Opens a fenced store in which records after the last checkpoint stay hidden until the replicas confirm them. */
@@ -144,7 +117,9 @@ public final class MessageStore implements AutoCloseable {
             Clock clock,
             ArrivalListener arrivals)
             throws IOException {
-        MessageStore store = load(settings, retention, limits, memoryBytes, clock, arrivals, DiskSpace.system());
+        MessageStore store = new MessageStore(
+                settings,
+                StoreParts.load(settings, retention, limits, memoryBytes, clock, arrivals, DiskSpace.system()));
         store.replica.fence("the broker has no role yet; send to another broker");
         store.replica.policy(AckPolicy.CONFIRMED, settings.syncTimeout());
         store.reader.corruptRecords().expectRepairs();
@@ -158,68 +133,8 @@ public final class MessageStore implements AutoCloseable {
             store.close();
             throw failure;
         }
-        return store.startTasks();
-    }
-
-    private static MessageStore load(
-            StoreSettings settings,
-            RetentionSettings retention,
-            ReadLimits limits,
-            long memoryBytes,
-            Clock clock,
-            ArrivalListener arrivals,
-            DiskSpace disk)
-            throws IOException {
-        long startNanos = clock.monotonicNanos();
-        StoreDirectory directory = StoreDirectory.open(settings.root(), settings.commitLog());
-        try {
-            Retention.deleteLeftovers(settings.root());
-            StoreLoader.Opened opened = new StoreLoader(settings.layout(), directory.crashed()).open();
-            opened.report().forEach(line -> LOG.warn("store put right what=[{}]", line));
-            LOG.info(
-                    "store opened folder=[{}] crashed=[{}] from=[{}] to=[{}] recordsRead=[{}] millis=[{}]",
-                    settings.root(),
-                    directory.crashed(),
-                    opened.log().start(),
-                    opened.log().end(),
-                    opened.records(),
-                    (clock.monotonicNanos() - startNanos) / 1_000_000);
-            directory.markInUse();
-            QueueReader reader = new QueueReader(opened.log(), opened.queues(), limits, memoryBytes);
-            LogWriter writer = new LogWriter(opened, settings, clock, arrivals);
-            Retention cleaner = new Retention(settings, retention, opened, writer, disk, clock);
-            return new MessageStore(settings, directory, opened, reader, writer, cleaner, clock);
-        } catch (IOException | RuntimeException failure) {
-            directory.close();
-            throw failure;
-        }
-    }
-
-    private MessageStore startTasks() {
-        retention.checkDiskUsage();
-        flushing.every(OVERDUE_PERIOD, () -> writer.tracker().expire(settings.syncTimeout()));
-        if (commit != null) {
-            commit.start();
-        } else {
-            periodicFlush = flushing.every(settings.flushInterval(), flusher::flushIfDue);
-        }
-        if (opened.records() > 0) {
-            // A checkpoint now saves the next recovery from reading the same records again.
-            indexing.execute(checkpoints::make);
-        }
-        // This task comes first. Otherwise a slow checkpoint could leave the writer to create the segment.
-        indexing.every(
-                WRITE_PERIOD,
-                new RepeatedWork("creating the next commit log segment failed, retrying", log::growAhead));
-        indexing.every(
-                WRITE_PERIOD,
-                new RepeatedWork(
-                        "consume queue write failed, retrying; the entries stay in memory", checkpoints::write));
-        indexing.every(WRITE_PERIOD, opened.keys()::work);
-        indexing.every(WRITE_PERIOD, () -> retention.step(checkpoints));
-        indexing.every(DISK_CHECK_PERIOD, retention::checkDiskUsage);
-        indexing.every(CHECKPOINT_PERIOD, checkpoints::make);
-        return this;
+        store.lifecycle.start();
+        return store;
     }
 
     /** The commit log as bytes, for replication. */
@@ -257,23 +172,23 @@ public final class MessageStore implements AutoCloseable {
      * @throws StoreRefused if the message is rejected; nothing was stored then
      */
     public CompletableFuture<Appended> append(Message message, boolean wait) {
-        return writer.append(MessageEncoding.of(List.of(message), settings), wait);
+        return writer.append(MessageEncoding.of(List.of(message), settings()), wait);
     }
 
     /** Stores messages of one queue consecutively and atomically. See {@link #append}. */
     public CompletableFuture<Appended> appendAll(List<Message> messages, boolean wait) {
-        return writer.append(MessageEncoding.of(messages, settings), wait);
+        return writer.append(MessageEncoding.of(messages, settings()), wait);
     }
 
     /** As {@link #appendAll}, for a {@link PlainBatch}. Stores nothing and returns null for any other. Not part of the public API. */
     public @Nullable CompletableFuture<Appended> appendIfPlain(Message batch, List<String> specialNames, boolean wait) {
-        PlainBatch plain = PlainBatch.of(batch, settings.storeHost(), specialNames);
+        PlainBatch plain = PlainBatch.of(batch, settings().storeHost(), specialNames);
         return plain == null ? null : writer.append(plain, wait);
     }
 
     /** Stores a record of broker state. As {@link #append} with waiting, but accepted above the disk usage limit. */
     public CompletableFuture<Appended> appendState(Message message) {
-        return writer.append(MessageEncoding.of(List.of(message), settings), true, true);
+        return writer.append(MessageEncoding.of(List.of(message), settings()), true, true);
     }
 
     /** The result of a readable record's append, with the state of its replication as it is now. */
@@ -442,7 +357,7 @@ public final class MessageStore implements AutoCloseable {
 
     /** Offset up to which the log is flushed. */
     public long flushedTo() {
-        return flusher.flushedTo();
+        return parts.flusher().flushedTo();
     }
 
     /** The duration of the append in progress, in milliseconds; 0 if there is none. */
@@ -456,16 +371,7 @@ public final class MessageStore implements AutoCloseable {
      * @param next must have the same paths, file sizes, delay levels and flush mode as the current settings
      */
     public synchronized void configure(StoreSettings next, ReadLimits limits, long memoryBytes) {
-        if (next.syncFlush() != settings.syncFlush() || next.segmentBytes() != settings.segmentBytes()) {
-            throw new IllegalArgumentException("flush mode and segment size cannot change while the store is open");
-        }
-        if (periodicFlush != null && !next.flushInterval().equals(settings.flushInterval())) {
-            periodicFlush.cancel();
-            periodicFlush = flushing.every(next.flushInterval(), flusher::flushIfDue);
-        }
-        settings = next;
-        writer.configure(next);
-        flusher.configure(next);
+        lifecycle.configure(next);
         reader.configure(limits, memoryBytes);
     }
 
@@ -492,7 +398,7 @@ public final class MessageStore implements AutoCloseable {
 
     /** The current settings. */
     public StoreSettings settings() {
-        return settings;
+        return lifecycle.settings();
     }
 
     /** The topics that have queues, whether they are still configured or not. */
@@ -536,57 +442,22 @@ public final class MessageStore implements AutoCloseable {
 
     /** Flushes everything and writes a checkpoint, at which crash recovery will start. Returns false on failure. */
     boolean checkpoint() {
-        return checkpoints.makeComplete(FULL_CHECKPOINT_TIMEOUT);
+        return lifecycle.checkpoint();
     }
 
     /** As {@link #checkpoint()}, but covers only as much of the queues as time allows. */
     boolean checkpoint(BooleanSupplier hasTime) {
-        return checkpoints.tryToMake(hasTime, hasTime);
+        return parts.checkpoints().tryToMake(hasTime, hasTime);
     }
 
     /** Rejects further messages, flushes everything and releases the directory. Safe to call again. */
     @Override
     public void close() {
-        if (!closing.compareAndSet(false, true)) {
-            return;
-        }
-        writer.close();
-        try {
-            if (commit != null) {
-                commit.join();
-            }
-            writer.tracker().failAfter(0, LogWriter.closedNow());
-            flushing.close();
-            indexing.close();
-            opened.keys().close();
-            if (checkpoints.makeComplete(FULL_CHECKPOINT_TIMEOUT)) {
-                directory.markClean();
-                clean = true;
-            }
-        } catch (IOException failure) {
-            LOG.error("store not closed cleanly; recovery runs at the next startup", failure);
-            // Whatever failed, try to flush the messages.
-            checkpoints.make();
-        } catch (InterruptedException stop) {
-            // The directory stays locked, because a thread may still be writing.
-            Thread.currentThread().interrupt();
-            return;
-        }
-        closeFiles();
-        LOG.info("store closed folder=[{}] end=[{}]", settings.root(), log.end());
+        lifecycle.close();
     }
 
     /** Whether the store was closed with everything flushed. */
     public boolean isClean() {
-        return clean;
-    }
-
-    private void closeFiles() {
-        try (directory;
-                log) {
-            queues.close();
-        } catch (IOException failure) {
-            LOG.warn("closing the store files failed folder=[{}]", settings.root(), failure);
-        }
+        return lifecycle.isClean();
     }
 }
