@@ -8,6 +8,8 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.handler.Unsupported;
+import io.pharos.broker.message.internal.SendStage;
+import io.pharos.broker.message.internal.SendStages;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.request.internal.Pipeline;
 import io.pharos.broker.request.internal.RequestDescriptor;
@@ -56,6 +58,7 @@ final class Assembly implements Contributions {
     private final BrokerThreads threads;
     private final Arrivals arrivals;
     private final Pipeline pipeline;
+    private final SendStages sendStages;
     private final List<Feature> features = new ArrayList<>();
     private final List<Consumer<BrokerMetrics>> metrics = new ArrayList<>();
     private final Deque<Supplier<Map<String, String>>> runtimeInfo = new ArrayDeque<>();
@@ -74,6 +77,7 @@ final class Assembly implements Contributions {
         this.threads = threads;
         this.arrivals = arrivals;
         pipeline = new Pipeline(access);
+        sendStages = new SendStages(storage.state()::appendBatchUnapplied);
         observer = threads.metrics();
         add(storage);
     }
@@ -160,6 +164,16 @@ final class Assembly implements Contributions {
     @Override
     public Supplier<Dispatcher> dispatcher() {
         return () -> Objects.requireNonNull(dispatcher, "dispatcher");
+    }
+
+    @Override
+    public void sendStage(SendStage stage) {
+        sendStages.add(stage);
+    }
+
+    @Override
+    public SendStages sendStages() {
+        return sendStages;
     }
 
     @Override

@@ -29,6 +29,8 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.priority.internal.feature.PrioritiesFeature;
+import io.pharos.broker.producer.internal.feature.SendFeature;
 import io.pharos.broker.pull.Pulling;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.queue.internal.feature.QueuesFeature;
@@ -37,7 +39,6 @@ import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replica.internal.feature.ReplicationFeature;
 import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
-import io.pharos.broker.send.internal.feature.SendFeature;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.stats.internal.feature.MemoryFeature;
@@ -192,9 +193,9 @@ public final class Broker implements AutoCloseable {
         var timers = features.add(new TimersFeature(context, storage, topics, threads.lookups()));
         var transactions = features.add(new TransactionsFeature(
                 context, storage, topics, offsets, registry, timers.timers(), threads.lookups()));
-        var dedup = features.add(new DedupFeature(context, storage, topics, transactions, threads.lookups()));
-        var send = features.add(new SendFeature(context, store, topics, clients, transactions, timers, stats));
-        send.deduplicateBy(dedup.deduplicator());
+        features.add(new DedupFeature(context, storage, topics, transactions, timers.timers(), threads.lookups()));
+        features.add(new PrioritiesFeature());
+        var send = features.add(new SendFeature(context, store, topics, clients, stats));
         var traces = new TraceWriter(store, context.config(), context.clock());
         var frontEnds = features.add(new FrontEndFeature(
                 context, topics, groups, registry, nameServers, access, rights, listening, threads.metrics(), traces));
@@ -219,7 +220,7 @@ public final class Broker implements AutoCloseable {
                 storage,
                 topics,
                 groups,
-                new LiteFeature.Peers(registry, polls, send, pops, stats),
+                new LiteFeature.Peers(registry, polls, pops, stats),
                 threads.lite(),
                 threads.reading()));
         features.add(new TraceFeature(

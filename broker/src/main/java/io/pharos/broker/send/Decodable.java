@@ -1,5 +1,6 @@
 package io.pharos.broker.send;
 
+import io.pharos.broker.message.internal.SendChecks;
 import io.pharos.protocol.message.SysFlag;
 import java.nio.ByteBuffer;
 
@@ -18,10 +19,10 @@ final class Decodable {
 
     static void check(int sysFlag, ByteBuffer body) {
         if ((sysFlag & SysFlag.INNER_BATCH) != 0) {
-            throw Sending.illegal("its flag 0x80 marks an inner batch, which no topic of this broker accepts");
+            throw SendChecks.illegal("its flag 0x80 marks an inner batch, which no topic of this broker accepts");
         }
         if ((sysFlag & SysFlag.COMPRESSED) != 0 && !isCompressed((sysFlag & SysFlag.COMPRESSION) >> 8, body)) {
-            throw Sending.illegal("its flags 0x" + Integer.toHexString(sysFlag)
+            throw SendChecks.illegal("its flags 0x" + Integer.toHexString(sysFlag)
                     + " mark the body as compressed, but it has no matching header");
         }
     }

@@ -1,28 +1,25 @@
 package io.pharos.broker.send;
 
+import static io.pharos.broker.message.internal.SendChecks.illegal;
+import static io.pharos.broker.message.internal.SendChecks.isRetry;
+
 import io.pharos.base.Clock;
-import io.pharos.broker.dedup.internal.Deduplicator;
-import io.pharos.broker.dedup.internal.Original;
+import io.pharos.broker.delay.internal.DelayStage;
 import io.pharos.broker.message.internal.BatchTopics;
+import io.pharos.broker.message.internal.Send;
+import io.pharos.broker.message.internal.SendStage;
+import io.pharos.broker.message.internal.SendStages;
 import io.pharos.broker.message.internal.StoreResponses;
-import io.pharos.broker.send.internal.Deferral;
-import io.pharos.broker.send.internal.LiteAdmission;
-import io.pharos.broker.state.internal.Origin;
-import io.pharos.broker.timer.internal.Timers;
+import io.pharos.broker.priority.internal.PriorityStage;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
-import io.pharos.protocol.extension.Deduplication;
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.lite.LiteTopics;
-import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.BatchBody;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
-import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
@@ -50,18 +47,6 @@ import org.jspecify.annotations.Nullable;
 public final class Sending {
     private static final int MAX_BATCH_TOPIC = 127;
 
-    /** The starts of the property names for which a message of a batch is refused or changed. */
-    private static final List<String> SPECIAL_PROPERTIES = Stream.concat(
-                    StoredProperties.REMOVED.stream(),
-                    Stream.of(
-                            MessageProperties.HALF,
-                            MessageProperties.DELAY,
-                            "TIMER_",
-                            Priorities.PROPERTY,
-                            LiteTopics.PROPERTY,
-                            LiteTopics.DISPATCH))
-            .toList();
-
     private final MessageStore store;
     private final Topics topics;
     private final Writability writability;
@@ -72,11 +57,12 @@ public final class Sending {
     private final IntSupplier maxMessageBytes;
     private final SendObserver observer;
     private final HostShares newTopics;
-    private final LiteRouting lite = new LiteRouting();
-    private volatile @Nullable Deferral deferral;
-    private volatile @Nullable Deduplicator deduplicator;
+    private final SendStages stages;
 
-    /** Creates the service. */
+    /** The prefixes of the property names for which a message of a batch is decoded; null before the first batch. */
+    private volatile @Nullable List<String> specialProperties;
+
+    /** Creates the service with delay levels and priorities. It refuses transactional, timed and lite messages. */
     public Sending(
             MessageStore store,
             Topics topics,
@@ -84,6 +70,22 @@ public final class Sending {
             Retrying retrying,
             SendSettings settings,
             Surroundings dependencies) {
+        this(store, topics, writability, retrying, settings, dependencies, new SendStages(store::appendAll));
+        stages.add(new PriorityStage());
+        stages.add(new AbsentFeatures());
+        stages.add(new DelayStage(() -> this.settings.waiting()));
+    }
+
+    /** Creates the service with the stages of a broker. Not part of the public API. */
+    public Sending(
+            MessageStore store,
+            Topics topics,
+            Writability writability,
+            Retrying retrying,
+            SendSettings settings,
+            Surroundings dependencies,
+            SendStages stages) {
+        this.stages = stages;
         this.store = store;
         this.topics = topics;
         this.writability = writability;
@@ -122,21 +124,6 @@ public final class Sending {
         settings = next;
         properties = new StoredProperties(next);
         retrying.configure(next);
-    }
-
-    /** Accepts transactional and timed messages from now on. */
-    public void deferTo(Deferral target) {
-        deferral = target;
-    }
-
-    /** Honors the deduplication windows of topics from now on. Not part of the public API. */
-    public void deduplicateBy(Deduplicator target) {
-        deduplicator = target;
-    }
-
-    /** Accepts messages of lite topics from now on. Not part of the public API. */
-    public void admitLiteBy(LiteAdmission target) {
-        lite.admitBy(target);
     }
 
     /** The broker's address in message IDs. */
@@ -192,23 +179,41 @@ public final class Sending {
     }
 
     private CompletionStage<Reply> single(SendMessage request, TopicConfig topic, Message sent) {
-        Message message = admit(sent, topic);
-        boolean wait = waitsForStore(request);
+        boolean isRetry = isRetry(topic);
+        boolean isStaged = isRetry || stages.concern(request, topic);
+        Message message = admit(sent, request, topic, isStaged);
         String uniqueKey =
                 Objects.requireNonNull(MessageProperties.get(message.properties(), MessageProperties.UNIQUE_KEY));
-        if (!isRetry(topic)) {
-            return storeOnce(message, uniqueKey, request, topic, wait);
+        if (isRetry) {
+            return storeRetry(message, uniqueKey, request, topic);
         }
-        Message routed = retrying.route(message, request);
-        Message retry = RetryProperties.trimmed(routed, routed.topic().startsWith(Names.DEAD_LETTERS));
-        return append(retry, uniqueKey, request, wait).thenApply(reply -> {
-            retrying.stored(request, retry.topic());
-            return reply;
-        });
+        Send send = admitted(request, topic, message, uniqueKey);
+        return isStaged
+                ? stages.store(List.of(message), send, store::appendAll)
+                : send.respond(store.append(message, send.waitsForStore()));
     }
 
-    /** Checks a single or batched message, and gives it the properties and the queue with which it is stored. */
-    private Message admit(Message sent, TopicConfig topic) {
+    private CompletionStage<Reply> storeRetry(
+            Message message, String uniqueKey, SendMessage request, TopicConfig topic) {
+        Message routed = retrying.route(message, request);
+        Message retry = RetryProperties.trimmed(routed, routed.topic().startsWith(Names.DEAD_LETTERS));
+        return stages.store(List.of(retry), admitted(request, topic, retry, uniqueKey), store::appendAll)
+                .thenApply(reply -> {
+                    retrying.stored(request, retry.topic());
+                    return reply;
+                });
+    }
+
+    private Send admitted(SendMessage request, TopicConfig topic, Message first, @Nullable String uniqueKey) {
+        return new AdmittedSend(request, topic, first, uniqueKey, settings, observer, stages);
+    }
+
+    /**
+     * Checks a single or batched message, and gives it the properties and the queue with which it is stored.
+     *
+     * @param isStaged false if the message is known to concern no stage
+     */
+    private Message admit(Message sent, SendMessage request, TopicConfig topic, boolean isStaged) {
         boolean isRetry = isRetry(topic);
         Decodable.check(sent.sysFlag(), sent.body());
         if (!isRetry && !sent.body().hasRemaining()) {
@@ -228,127 +233,32 @@ public final class Sending {
                 0,
                 properties.of(sent.topic(), text, addedKey),
                 sent.body());
-        if (isRetry) {
-            if (LiteRouting.mayApply(text)) {
-                lite.checkRetry(sent.topic());
-            }
-            return message;
-        }
-        if (PriorityRouting.mayApply(message)) {
-            message = PriorityRouting.apply(message, topic, isHalf(text, sent.sysFlag()) || isDelayed(text));
-        }
-        return LiteRouting.mayApply(text)
-                ? lite.apply(message, topic, isHalf(text, sent.sysFlag()) || isDelayed(text))
-                : message;
-    }
-
-    private static boolean isRetry(TopicConfig topic) {
-        return topic.name().startsWith(Names.RETRY);
-    }
-
-    private CompletionStage<Reply> storeOnce(
-            Message message, String uniqueKey, SendMessage request, TopicConfig topic, boolean wait) {
-        boolean isHalf = isHalf(request.properties(), request.sysFlag());
-        long window = windowFor(request, topic);
-        // A cancellation may have the unique key of the timer that it names.
-        if (window == 0 || Timers.isCancellation(message)) {
-            return isHalf ? prepare(message, uniqueKey, request, wait) : append(message, uniqueKey, request, wait);
-        }
-        return Objects.requireNonNull(deduplicator).admit(List.of(message), window, isHalf, verdict -> {
-            Original first = verdict.original(0);
-            if (first != null) {
-                String handle = first.dueMillis() == 0 || first.uniqueKey() == null
-                        ? null
-                        : deferral("timed")
-                                .recallHandle(topic.name(), first.uniqueKey(), first.dueMillis(), first.appended());
-                return CompletableFuture.completedFuture(new DedupReplies(settings, window).repeated(first, handle));
-            }
-            Message marked = verdict.fresh().get(0);
-            return (isHalf ? prepare(marked, uniqueKey, request, wait) : append(marked, uniqueKey, request, wait))
-                    .thenApply(new DedupReplies(settings, window)::fresh);
-        });
-    }
-
-    /** In milliseconds; 0 if the request is not deduplicated. */
-    private long windowFor(SendMessage request, TopicConfig topic) {
-        long window = Deduplication.windowOf(topic);
-        return window == 0 || deduplicator == null || Deduplication.TOOLS_GROUP.equals(request.producerGroup())
-                ? 0
-                : window;
-    }
-
-    private CompletableFuture<Appended> store(Message message, boolean wait) {
-        if (LiteRouting.isMarked(message)) {
-            return lite.append(List.of(message), wait);
-        }
-        return Origin.DEDUP.source(message.preparedOffset()) < 0
-                ? store.append(message, wait)
-                : Objects.requireNonNull(deduplicator).append(List.of(message), wait);
-    }
-
-    private CompletionStage<Reply> prepare(Message message, String uniqueKey, SendMessage request, boolean wait) {
-        Deferral target = deferral("transactional");
-        if (isTimed(message.properties())) {
-            // The timer starts at the commit, when a rejection could no longer reach the producer.
-            long unused = target.dueMillis(message);
-        }
-        return respond(target.prepare(message, request.producerGroup(), wait), message, uniqueKey, 0, request);
-    }
-
-    private CompletionStage<Reply> append(Message message, String uniqueKey, SendMessage request, boolean wait) {
-        long due = isTimed(message.properties()) ? deferral("timed").dueMillis(message) : 0;
-        CompletableFuture<Appended> appended = due > 0
-                ? deferral("timed").schedule(message, due, wait)
-                : store(settings.waiting().enter(message), wait);
-        return respond(appended, message, uniqueKey, due, request);
-    }
-
-    private Deferral deferral(String kind) {
-        Deferral target = deferral;
-        if (target == null) {
-            throw new RequestFailed(
-                    ResponseCode.NO_PERMISSION,
-                    "this broker does not accept " + kind + " messages; send it to a broker that does");
-        }
-        return target;
-    }
-
-    private static boolean isHalf(String properties, int sysFlag) {
-        return (sysFlag & SysFlag.TRANSACTION) == SysFlag.PREPARED
-                || Boolean.parseBoolean(MessageProperties.get(properties, MessageProperties.HALF));
-    }
-
-    /** A delay level overrides the timer properties. */
-    private boolean isTimed(String properties) {
-        return properties.contains("TIMER_DEL")
-                && !settings.waiting().isDelayed(properties)
-                && MessageProperties.TIMERS.stream().anyMatch(name -> MessageProperties.get(properties, name) != null);
-    }
-
-    private boolean isDelayed(String properties) {
-        return settings.waiting().isDelayed(properties) || isTimed(properties);
+        return isStaged ? stages.admit(message, text, request, topic) : message;
     }
 
     private CompletionStage<Reply> batch(SendMessage request, TopicConfig topic, Message batch) {
         if (request.topic().length() > MAX_BATCH_TOPIC || isRetry(topic)) {
             throw illegal("a batch cannot go to topic[" + Quoted.bounded(request.topic()) + "]");
         }
-        if (isDelayed(request.properties())) {
+        if (stages.defer(SendStage.Deferral.DELAYED, request.properties(), 0)) {
             throw illegal("a batch cannot be delayed; send its messages one by one");
         }
-        if (isHalf(request.properties(), request.sysFlag())) {
+        if (stages.defer(SendStage.Deferral.TRANSACTIONAL, request.properties(), request.sysFlag())) {
             throw illegal("a batch cannot be transactional; send its messages one by one");
         }
-        if (LiteRouting.mayApply(request.properties())) {
-            throw illegal("a batch cannot name a lite topic; set " + LiteTopics.PROPERTY + " on each of its messages");
-        }
+        stages.checkBatch(request, topic);
         CompletionStage<Reply> stored = storeIfPlain(request, topic, batch);
-        return stored != null ? stored : storeAll(messagesOf(batch, topic), request, topic);
+        if (stored != null) {
+            return stored;
+        }
+        List<Message> messages = messagesOf(batch, request, topic);
+        return stages.store(messages, admitted(request, topic, batch, null), store::appendAll);
     }
 
     /** Null if {@link #admit} would do more to one of the messages than add the broker's properties. */
     private @Nullable CompletionStage<Reply> storeIfPlain(SendMessage request, TopicConfig topic, Message batch) {
-        if ((request.sysFlag() & (SysFlag.COMPRESSED | SysFlag.INNER_BATCH)) != 0 || windowFor(request, topic) > 0) {
+        if ((request.sysFlag() & (SysFlag.COMPRESSED | SysFlag.INNER_BATCH)) != 0
+                || stages.concernAllOf(request, topic)) {
             return null;
         }
         Message shared = new Message(
@@ -362,15 +272,22 @@ public final class Sending {
                 0,
                 properties.added(),
                 batch.body());
-        CompletableFuture<Appended> appended = store.appendIfPlain(shared, SPECIAL_PROPERTIES, waitsForStore(request));
-        return appended == null ? null : respond(appended, shared, null, 0, request);
+        Send send = admitted(request, topic, shared, null);
+        CompletableFuture<Appended> appended = store.appendIfPlain(shared, specialProperties(), send.waitsForStore());
+        return appended == null ? null : send.respond(appended);
     }
 
-    private static boolean waitsForStore(SendMessage request) {
-        return !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
+    private List<String> specialProperties() {
+        List<String> names = specialProperties;
+        if (names == null) {
+            names = Stream.concat(StoredProperties.REMOVED.stream(), stages.properties().stream())
+                    .toList();
+            specialProperties = names;
+        }
+        return names;
     }
 
-    private List<Message> messagesOf(Message batch, TopicConfig topic) {
+    private List<Message> messagesOf(Message batch, SendMessage request, TopicConfig topic) {
         List<BatchBody.Part> parts;
         try {
             parts = BatchBody.parts(batch.body());
@@ -382,10 +299,10 @@ public final class Sending {
         }
         List<Message> messages = new ArrayList<>(parts.size());
         for (BatchBody.Part part : parts) {
-            if (isHalf(part.properties(), 0)) {
+            if (stages.defer(SendStage.Deferral.TRANSACTIONAL, part.properties(), 0)) {
                 throw illegal("messages of a batch cannot be transactional; send them one by one");
             }
-            if (isDelayed(part.properties())) {
+            if (stages.defer(SendStage.Deferral.DELAYED, part.properties(), 0)) {
                 throw illegal("messages of a batch cannot be delayed; send it by itself");
             }
             Message sent = new Message(
@@ -400,73 +317,9 @@ public final class Sending {
                     part.properties(),
                     part.body());
             // As in Apache RocketMQ, a batch stays in one queue whatever its priorities.
-            messages.add(admit(sent, topic).inQueue(batch.queueId()));
+            messages.add(admit(sent, request, topic, true).inQueue(batch.queueId()));
         }
         return messages;
-    }
-
-    private CompletionStage<Reply> storeAll(List<Message> messages, SendMessage request, TopicConfig topic) {
-        boolean wait = waitsForStore(request);
-        long window = windowFor(request, topic);
-        if (window > 0) {
-            return storeAllOnce(messages, request, window, wait);
-        }
-        boolean hasLite = messages.stream().anyMatch(LiteRouting::isMarked);
-        return respond(
-                hasLite ? lite.append(messages, wait) : store.appendAll(messages, wait),
-                messages.get(0),
-                null,
-                0,
-                request);
-    }
-
-    private CompletionStage<Reply> storeAllOnce(
-            List<Message> messages, SendMessage request, long window, boolean wait) {
-        Deduplicator target = Objects.requireNonNull(deduplicator);
-        DedupReplies replies = new DedupReplies(settings, window);
-        return target.admit(messages, window, false, verdict -> {
-            List<Message> fresh = verdict.fresh();
-            if (fresh.isEmpty()) {
-                return CompletableFuture.completedFuture(replies.mixed(verdict, null));
-            }
-            return target.append(fresh, wait).handle((result, failure) -> {
-                Appended appended = StoreResponses.outcome(result, failure);
-                Reply stored = stored(appended, fresh.get(0), null, 0, request);
-                return fresh.size() == verdict.size() ? replies.fresh(stored) : replies.mixed(verdict, appended);
-            });
-        });
-    }
-
-    private CompletionStage<Reply> respond(
-            CompletableFuture<Appended> future,
-            Message message,
-            @Nullable String uniqueKey,
-            long due,
-            SendMessage request) {
-        return future.handle((appended, failure) ->
-                stored(StoreResponses.outcome(appended, failure), message, uniqueKey, due, request));
-    }
-
-    private Reply stored(
-            Appended appended, Message message, @Nullable String uniqueKey, long due, SendMessage request) {
-        String topic = message.topic();
-        int queue = message.queueId();
-        observer.stored(topic, queue, appended.count(), request.body().remaining());
-        observer.appended(topic, request.properties(), appended.count(), appended.bytes());
-        String id = MessageId.text(settings.host(), appended.physicalOffset(0));
-        if (appended.count() > 1 && request.flag() != SendMessage.FIRST_ID_ONLY) {
-            StringBuilder ids = new StringBuilder(id);
-            for (int i = 1; i < appended.count(); i++) {
-                ids.append(',').append(MessageId.text(settings.host(), appended.physicalOffset(i)));
-            }
-            id = ids.toString();
-        }
-        String handle =
-                due > 0 && uniqueKey != null ? deferral("timed").recallHandle(topic, uniqueKey, due, appended) : null;
-        SendMessage.Answer header = new SendMessage.Answer(
-                id, queue, appended.queueOffset(), uniqueKey, settings.region(), settings.traceOn(), handle);
-        int code = StoreResponses.codeOf(appended);
-        return new Reply(code, StoreResponses.remarkOf(code), header.toExt(), Command.NO_BODY);
     }
 
     private TopicConfig topicOf(SendMessage request, String host) {
@@ -508,9 +361,5 @@ public final class Sending {
         // Only the broker marks a record as prepared or committed.
         int plain = sysFlag & ~SysFlag.TRANSACTION;
         return topic.filterType().equals("MULTI_TAG") ? plain | SysFlag.MULTI_TAGS : plain;
-    }
-
-    static RequestFailed illegal(String reason) {
-        return new RequestFailed(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal: " + reason);
     }
 }

@@ -1,6 +1,8 @@
 package io.pharos.broker.feature.internal;
 
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.message.internal.SendStage;
+import io.pharos.broker.message.internal.SendStages;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Stage;
@@ -41,6 +43,12 @@ public interface Contributions {
 
     /** Serves requests through the finished pipeline. Usable once the state is restored. */
     Supplier<Dispatcher> dispatcher();
+
+    /** Adds a stage to the sends that it declares to concern it. */
+    void sendStage(SendStage stage);
+
+    /** The stages of all features. Complete once the state is restored. */
+    SendStages sendStages();
 
     /** The bounded pool for a kind of blocking work. */
     WorkerPool pool(Pool pool);

@@ -2,22 +2,29 @@ package io.pharos.broker.lite.internal;
 
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
-import io.pharos.broker.send.internal.LiteAdmission;
+import io.pharos.broker.message.internal.LiteFormat;
+import io.pharos.broker.message.internal.Send;
+import io.pharos.broker.message.internal.SendChecks;
+import io.pharos.broker.message.internal.SendStage;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.Appended;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Checks and stores the messages of lite topics. Thread-safe. */
-public final class LiteSends implements LiteAdmission {
+public final class LiteSends implements SendStage {
     /** New names leave this part of the heap in the budget, so that a group can still get cursors for all of them. */
     private static final int RESERVED_PART = 25;
 
@@ -40,7 +47,32 @@ public final class LiteSends implements LiteAdmission {
     }
 
     @Override
-    public Message admit(Message message, String name, TopicConfig topic) {
+    public Position position() {
+        return Position.INDEX;
+    }
+
+    @Override
+    public List<String> properties() {
+        return LiteFormat.PROPERTIES;
+    }
+
+    @Override
+    public void checkBatch(SendMessage request) {
+        LiteFormat.checkBatch(request.properties());
+    }
+
+    @Override
+    public Message admit(Message message, TopicConfig topic, boolean isDeferred) {
+        if (SendChecks.isRetry(topic)) {
+            checkRetry(topic.name().substring(Names.RETRY.length()));
+            return message;
+        }
+        String name = LiteFormat.nameOf(message, isDeferred);
+        return name == null ? message : admit(message, name, topic);
+    }
+
+    /** Checks a message, and marks it so that every replica adds it to its lite topic. */
+    private Message admit(Message message, String name, TopicConfig topic) {
         String problem =
                 LiteTopics.isParent(topic) ? LiteTopics.nameProblem(name) : LiteTopics.notAParent(topic.name());
         int maxBytes = MessageProperties.MAX_BYTES - LiteRecords.MAX_ADDED_BYTES;
@@ -50,7 +82,7 @@ public final class LiteSends implements LiteAdmission {
             problem = "the properties of a lite topic's message may have " + maxBytes + " bytes";
         }
         if (problem != null) {
-            throw new RequestFailed(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal: " + problem);
+            throw SendChecks.illegal(problem);
         }
         Parent parent = state.parents().get(topic.name());
         LiteIndex index = parent == null ? null : parent.index;
@@ -81,8 +113,8 @@ public final class LiteSends implements LiteAdmission {
                 message.body());
     }
 
-    @Override
-    public void checkRetry(String group) {
+    /** Refuses a retry for a group that would never read it. */
+    private void checkRetry(String group) {
         if (service.context().rules().isLiteGroup(group)) {
             throw new RequestFailed(
                     ResponseCode.MESSAGE_ILLEGAL,
@@ -98,7 +130,12 @@ public final class LiteSends implements LiteAdmission {
     }
 
     @Override
-    public CompletableFuture<Appended> append(List<Message> messages, boolean wait) {
+    public CompletionStage<Reply> store(List<Message> messages, Send send, Next next) {
+        boolean hasMark = messages.stream().anyMatch(message -> Origin.LITE.source(message.preparedOffset()) >= 0);
+        return hasMark ? send.respond(append(messages, send.waitsForStore())) : next.store(messages);
+    }
+
+    private CompletableFuture<Appended> append(List<Message> messages, boolean wait) {
         CompletableFuture<Appended> appended = log.appendBatchUnapplied(messages, wait);
         if (service.isPolled(messages.get(0).topic())) {
             // Records that nobody waits for are applied a few milliseconds later.

@@ -3,10 +3,10 @@ package io.pharos.broker.timer.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.message.internal.TimerFormat;
-import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.broker.topic.internal.Parking;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.MessageProperties;

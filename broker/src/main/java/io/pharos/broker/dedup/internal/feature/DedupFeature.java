@@ -4,6 +4,7 @@ import static io.pharos.broker.request.internal.RequestDescriptor.client;
 
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.dedup.internal.DedupStage;
 import io.pharos.broker.dedup.internal.DedupState;
 import io.pharos.broker.dedup.internal.Deduplicator;
 import io.pharos.broker.feature.internal.Contributions;
@@ -13,6 +14,7 @@ import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.metrics.TopicMetrics;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
@@ -45,6 +47,7 @@ public final class DedupFeature implements Feature, MasterService {
 
     private final StorageFeature storage;
     private final Topics topics;
+    private final Timers timers;
     private final Scheduler background;
     private final LogLimiter logLimiter;
     private final TopicMetrics metrics;
@@ -58,9 +61,11 @@ public final class DedupFeature implements Feature, MasterService {
             StorageFeature storage,
             Topics topics,
             TransactionsFeature transactions,
+            Timers timers,
             Executor lookups) {
         this.storage = storage;
         this.topics = topics;
+        this.timers = timers;
         background = context.background();
         logLimiter = new LogLimiter(context.clock(), "deduplication", Duration.ofSeconds(10), 5);
         metrics = new TopicMetrics(context.config().get(), topics);
@@ -95,6 +100,7 @@ public final class DedupFeature implements Feature, MasterService {
         broker.state(ids);
         // A new replica rebuilds its index from its local log.
         storage.store().localTier().keepLocal(this::longestWindow);
+        broker.sendStage(new DedupStage(deduplicator, timers));
         broker.masterService(this);
         topics.checkChangesBy(this::requireLevel);
         broker.requests(client(GetDedupWindow.SPEC, Action.PUB)
@@ -183,9 +189,5 @@ public final class DedupFeature implements Feature, MasterService {
 
     private synchronized void stopMaintenance() {
         isStopped = true;
-    }
-
-    public Deduplicator deduplicator() {
-        return deduplicator;
     }
 }

@@ -5,17 +5,19 @@ import static io.pharos.broker.request.internal.RequestDescriptor.server;
 
 import io.pharos.base.Scheduler;
 import io.pharos.broker.delay.DelayedMessages;
+import io.pharos.broker.delay.WaitingRoom;
+import io.pharos.broker.delay.internal.DelayStage;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.role.internal.MasterService;
-import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.Parking;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
@@ -29,6 +31,7 @@ public final class DelaysFeature implements Feature, MasterService {
     private final StorageFeature storage;
     private final DelayedMessages delayed;
     private final DrainHandlers drain;
+    private final WaitingRoom mapping;
 
     public DelaysFeature(FeatureContext context, StorageFeature storage, Topics topics, Scheduler delaying)
             throws IOException {
@@ -41,12 +44,14 @@ public final class DelaysFeature implements Feature, MasterService {
                 new Parking(storage.store(), topics)::writeQueues,
                 context.clock(),
                 delaying);
+        mapping = new WaitingRoom(StoreSetup.delays(config.get()));
         drain = new DrainHandlers(config.permission(), delayed);
     }
 
     @Override
     public void contribute(Contributions broker) {
         delayed.logTo(storage.state(), storage.scheduler());
+        broker.sendStage(new DelayStage(() -> mapping));
         broker.masterService(this);
         broker.onArrival(delayed);
         RequestTable.Builder table = broker.requests(

@@ -29,7 +29,6 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.request.internal.Stage;
-import io.pharos.broker.send.internal.feature.SendFeature;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
@@ -88,7 +87,7 @@ public final class LiteFeature implements Feature, LiteRules {
     private final EventLoop loop;
 
     /** The other features that it works with. */
-    public record Peers(Clients clients, LongPolls polls, SendFeature send, PopFeature pops, Statistics statistics) {}
+    public record Peers(Clients clients, LongPolls polls, PopFeature pops, Statistics statistics) {}
 
     public LiteFeature(
             FeatureContext context,
@@ -128,13 +127,13 @@ public final class LiteFeature implements Feature, LiteRules {
                         storage.state().snapshots()::touch));
         admin = new LiteAdmin(service);
         handlers = new LiteHandlers(service, peers.statistics, context.guard());
-        peers.send.admitLiteBy(new LiteSends(service, storage.state(), context.memory()));
         pops.serveLiteBy(handlers, service::forget);
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.state(service.component());
+        broker.sendStage(new LiteSends(service, storage.state(), context.memory()));
         broker.masterService(service);
         handlers.enter(broker.requests(
                 describe(PopLiteMessage.SPEC),

@@ -15,7 +15,6 @@ import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
-import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.ServicePermission;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
@@ -26,21 +25,19 @@ import io.pharos.broker.timer.internal.TimerSettings;
 import io.pharos.broker.timer.internal.TimerTable;
 import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.Parking;
 import io.pharos.broker.topic.internal.metrics.TopicMetrics;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.RemoveTimers;
-import io.pharos.protocol.message.Message;
 import io.pharos.protocol.route.Permission;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
-import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -99,6 +96,7 @@ public final class TimersFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(pending);
+        broker.sendStage(new TimerStage(timers, storage.store().settings().delays(), metrics, clock));
         broker.masterService(delivery);
         pending.onAdded(storage.scheduler().add("timers", delivery)::wakeAt);
         RequestTable.Builder table = broker.requests(
@@ -128,16 +126,6 @@ public final class TimersFeature implements Feature {
         entries.put("timerCongestNum", Long.toString(pending.size()));
         entries.put("timerReadBehind", Long.toString(TimeUnit.MILLISECONDS.toSeconds(latenessMillis())));
         return entries;
-    }
-
-    /** Stores a timed message, or cancels the one that it names. */
-    public CompletableFuture<Appended> schedule(Message message, long dueMillis, boolean wait) {
-        if (Timers.isCancellation(message)) {
-            return timers.cancel(message, dueMillis);
-        }
-        CompletableFuture<Appended> stored = timers.schedule(message, dueMillis, wait);
-        metrics.scheduled(message.topic(), dueMillis - clock.wallMillis());
-        return stored;
     }
 
     public Timers timers() {

@@ -22,12 +22,12 @@ import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.schedule.internal.WorkLoop;
-import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
 import io.pharos.broker.takeover.internal.ApacheTransactions;
 import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.Parking;
 import io.pharos.broker.topic.internal.metrics.TopicMetrics;
 import io.pharos.broker.transaction.internal.Decision;
 import io.pharos.broker.transaction.internal.DiscardedTransactions;
@@ -41,12 +41,10 @@ import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.ResumeCheckHalfMessage;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.ResolveTransaction;
-import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
-import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,7 +52,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjDoubleConsumer;
@@ -168,6 +165,8 @@ public final class TransactionsFeature implements Feature {
         broker.state(discarded);
         broker.state(open);
         broker.runtimeInfo(() -> Map.of("pharosOpenTransactions", Integer.toString(open.size())));
+        broker.sendStage(new TransactionStage(
+                transactions, timers, storage.store().settings().delays(), memory));
         broker.masterService(checks);
         WorkLoop.Handle unused = storage.scheduler().add("transactions", checks);
         RequestTable.Builder table = broker.requests(
@@ -208,15 +207,6 @@ public final class TransactionsFeature implements Feature {
         return topic == null || topic.isBlank() || request.producerGroup().contains("%")
                 ? List.of()
                 : List.of(Resource.topic(topic));
-    }
-
-    public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
-        timers.checkNotCancellation(message);
-        memory.require(
-                TransactionTable.RETAINED_PER_TRANSACTION,
-                ResponseCode.SERVICE_NOT_AVAILABLE,
-                "the half message was not stored");
-        return transactions.prepare(message, producerGroup, wait);
     }
 
     /** Whether the half message at a commit log offset has no applied decision. */

@@ -1,7 +1,6 @@
-package io.pharos.broker.send;
+package io.pharos.broker.dedup.internal;
 
-import io.pharos.broker.dedup.internal.Original;
-import io.pharos.broker.dedup.internal.Verdict;
+import io.pharos.broker.message.internal.Send;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
@@ -10,7 +9,6 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.Message;
-import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.store.Appended;
 import java.util.ArrayList;
@@ -20,7 +18,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** The send responses of a topic with a deduplication window. */
-record DedupReplies(SendSettings settings, long windowMillis) {
+record DedupReplies(Send send, long windowMillis) {
 
     /** For a request without duplicates. */
     Reply fresh(Reply stored) {
@@ -31,13 +29,11 @@ record DedupReplies(SendSettings settings, long windowMillis) {
     /** The first receipt again. */
     Reply repeated(Original first, @Nullable String recallHandle) {
         Appended appended = first.appended();
-        SendMessage.Answer header = new SendMessage.Answer(
-                MessageId.text(settings.host(), appended.physicalOffset(0)),
+        SendMessage.Answer header = send.header(
+                send.messageId(appended.physicalOffset(0)),
                 first.queueId(),
                 appended.queueOffset(),
                 first.uniqueKey(),
-                settings.region(),
-                settings.traceOn(),
                 recallHandle);
         return reply(StoreResponses.codeOf(appended), header, List.of(receipt(first)));
     }
@@ -54,22 +50,20 @@ record DedupReplies(SendSettings settings, long windowMillis) {
         for (int i = 0; i < verdict.size(); i++) {
             Original first = verdict.original(i);
             if (first != null) {
-                ids.add(MessageId.text(settings.host(), first.appended().physicalOffset(0)));
+                ids.add(send.messageId(first.appended().physicalOffset(0)));
                 receipts.add(receipt(first));
                 code = code == ResponseCode.SUCCESS ? StoreResponses.codeOf(first.appended()) : code;
             } else {
                 int position = verdict.position(i);
                 Message message = verdict.fresh().get(position);
                 String key = MessageProperties.get(message.properties(), MessageProperties.UNIQUE_KEY);
-                ids.add(MessageId.text(
-                        settings.host(), Objects.requireNonNull(appended).physicalOffset(position)));
+                ids.add(send.messageId(Objects.requireNonNull(appended).physicalOffset(position)));
                 receipts.add(new Deduplication.Receipt(
                         message.queueId(), appended.queueOffset() + position, Objects.requireNonNullElse(key, "")));
             }
         }
         Deduplication.Receipt head = receipts.get(0);
-        SendMessage.Answer header = new SendMessage.Answer(
-                ids.toString(), head.queueId(), head.queueOffset(), null, settings.region(), settings.traceOn());
+        SendMessage.Answer header = send.header(ids.toString(), head.queueId(), head.queueOffset(), null, null);
         return reply(code, header, receipts);
     }
 

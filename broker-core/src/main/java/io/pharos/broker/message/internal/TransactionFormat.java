@@ -1,5 +1,8 @@
 package io.pharos.broker.message.internal;
 
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.SysFlag;
+
 /** The names in the stored records of transactions. Source: Apache RocketMQ's {@code TransactionalMessageBridge}. */
 public final class TransactionFormat {
     /** Holds the half messages, in queue 0. */
@@ -15,4 +18,14 @@ public final class TransactionFormat {
     public static final String GROUP = "CID_RMQ_SYS_TRANS";
 
     private TransactionFormat() {}
+
+    /** Whether a system flag marks a half message. */
+    public static boolean isPrepared(int sysFlag) {
+        return (sysFlag & SysFlag.TRANSACTION) == SysFlag.PREPARED;
+    }
+
+    /** Whether a producer sent a message as a half message. */
+    public static boolean isHalf(String properties, int sysFlag) {
+        return isPrepared(sysFlag) || Boolean.parseBoolean(MessageProperties.get(properties, MessageProperties.HALF));
+    }
 }

@@ -1,4 +1,4 @@
-package io.pharos.broker.send.internal.feature;
+package io.pharos.broker.producer.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.client;
 
@@ -7,7 +7,6 @@ import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.dedup.internal.Deduplicator;
 import io.pharos.broker.delay.WaitingRoom;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
@@ -23,13 +22,10 @@ import io.pharos.broker.send.SendHandlers;
 import io.pharos.broker.send.SendSettings;
 import io.pharos.broker.send.Sending;
 import io.pharos.broker.send.Writability;
-import io.pharos.broker.send.internal.LiteAdmission;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
-import io.pharos.broker.timer.internal.feature.TimersFeature;
 import io.pharos.broker.topic.Topics;
-import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Quoted;
@@ -54,41 +50,36 @@ public final class SendFeature implements Feature {
     private final LogLimiter logLimiter;
     private final Clock clock;
     private final Retrying retrying;
-    private final Sending sending;
+    private final MessageStore store;
+    private final Topics topics;
+    private final SendSettings settings;
+    private final Writability writability;
+    private final Sending.Surroundings surroundings;
 
     public SendFeature(
-            FeatureContext context,
-            MessageStore store,
-            Topics topics,
-            ClientsFeature clients,
-            TransactionsFeature transactions,
-            TimersFeature timers,
-            Statistics statistics) {
+            FeatureContext context, MessageStore store, Topics topics, ClientsFeature clients, Statistics statistics) {
         LiveConfig config = context.config();
         guard = context.guard();
         logLimiter = context.logLimiter();
         clock = context.clock();
         this.clients = clients.registry();
-        SendSettings settings = settings(config.get());
+        settings = settings(config.get());
         Duration grace = Duration.ofSeconds(config.get().get(BrokerKeys.PERMISSION_GRACE_SECONDS));
-        Writability writability = new Writability(
+        writability = new Writability(
                 config.get().get(BrokerKeys.BROKER_NAME),
                 config.permission()::enforced,
                 topic -> topics.becameReadOnlyWithin(topic, grace));
         HostShares newTopics = new HostShares("topics", MAX_TOPICS_PER_HOST, "mqadmin updateTopic");
         retrying = new Retrying(store, topics, clients.rules(), writability, settings, statistics, newTopics);
-        sending = new Sending(
-                store,
-                topics,
-                writability,
-                retrying,
-                settings,
-                new Sending.Surroundings(clock, () -> config.live().maxMessageSize(), statistics, newTopics));
-        sending.deferTo(new Deferrals(transactions, timers));
+        this.store = store;
+        this.topics = topics;
+        surroundings = new Sending.Surroundings(clock, () -> config.live().maxMessageSize(), statistics, newTopics);
     }
 
     @Override
     public void contribute(Contributions broker) {
+        Sending sending =
+                new Sending(store, topics, writability, retrying, settings, surroundings, broker.sendStages());
         RequestTable.Builder table = broker.requests(
                 describe(SendMessage.LONG),
                 describe(SendMessage.SHORT),
@@ -128,14 +119,6 @@ public final class SendFeature implements Feature {
                 config.get(BrokerKeys.TRACE_ON),
                 config.host(),
                 new WaitingRoom(StoreSetup.delays(config)));
-    }
-
-    public void deduplicateBy(Deduplicator deduplicator) {
-        sending.deduplicateBy(deduplicator);
-    }
-
-    public void admitLiteBy(LiteAdmission admission) {
-        sending.admitLiteBy(admission);
     }
 
     public Retrying retrying() {

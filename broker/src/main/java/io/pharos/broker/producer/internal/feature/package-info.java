@@ -1,5 +1,5 @@
 /** Plugs sends into a broker. */
 @NullMarked
-package io.pharos.broker.send.internal.feature;
+package io.pharos.broker.producer.internal.feature;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.pharos.broker.send.internal;
+package io.pharos.broker.topic.internal;
 
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;

@@ -1,23 +1,34 @@
-package io.pharos.broker.send;
+package io.pharos.broker.priority.internal;
 
+import io.pharos.broker.message.internal.SendChecks;
+import io.pharos.broker.message.internal.SendStage;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.route.TopicConfig;
+import java.util.List;
 import java.util.Map;
 
 /** Gives a message the queue of its priority, on a topic of any type, as Apache RocketMQ does. */
-final class PriorityRouting {
+public final class PriorityStage implements SendStage {
     private static final String ORDERING_KEY = "__SHARDINGKEY";
 
-    private PriorityRouting() {}
+    @Override
+    public Position position() {
+        return Position.ROUTE;
+    }
 
-    static boolean mayApply(Message message) {
-        return message.properties().contains(Priorities.PROPERTY);
+    @Override
+    public List<String> properties() {
+        return List.of(Priorities.PROPERTY);
     }
 
     /** A transactional, delayed or ordered message keeps its queue and loses its priority. */
-    static Message apply(Message message, TopicConfig topic, boolean isDeferred) {
+    @Override
+    public Message admit(Message message, TopicConfig topic, boolean isDeferred) {
+        if (SendChecks.isRetry(topic)) {
+            return message;
+        }
         Map<String, String> properties = MessageProperties.parse(message.properties());
         int priority = Priorities.parse(properties.get(Priorities.PROPERTY));
         if (priority == Priorities.NONE) {

@@ -1,0 +1,5 @@
+/** Message priorities. */
+@NullMarked
+package io.pharos.broker.priority.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package io.pharos.broker.send;
+
+import io.pharos.broker.message.internal.Send;
+import io.pharos.broker.message.internal.SendStage;
+import io.pharos.broker.message.internal.SendStages;
+import io.pharos.broker.message.internal.StoreResponses;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.store.Appended;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the response to one send.
+ *
+ * @param message the first one, with the topic and queue that the response names
+ * @param uniqueKey null for a batch
+ */
+record AdmittedSend(
+        SendMessage request,
+        TopicConfig topic,
+        Message message,
+        @Nullable String uniqueKey,
+        SendSettings settings,
+        SendObserver observer,
+        SendStages stages)
+        implements Send {
+    @Override
+    public boolean waitsForStore() {
+        return !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
+    }
+
+    @Override
+    public boolean isTransactional() {
+        return stages.defer(SendStage.Deferral.TRANSACTIONAL, request.properties(), request.sysFlag());
+    }
+
+    @Override
+    public String messageId(long physicalOffset) {
+        return MessageId.text(settings.host(), physicalOffset);
+    }
+
+    @Override
+    public SendMessage.Answer header(
+            String messageIds, int queueId, long queueOffset, @Nullable String key, @Nullable String recallHandle) {
+        return new SendMessage.Answer(
+                messageIds, queueId, queueOffset, key, settings.region(), settings.traceOn(), recallHandle);
+    }
+
+    @Override
+    public Reply stored(Appended appended, @Nullable String recallHandle) {
+        observer.stored(
+                message.topic(),
+                message.queueId(),
+                appended.count(),
+                request.body().remaining());
+        observer.appended(message.topic(), request.properties(), appended.count(), appended.bytes());
+        String id = messageId(appended.physicalOffset(0));
+        if (appended.count() > 1 && request.flag() != SendMessage.FIRST_ID_ONLY) {
+            StringBuilder ids = new StringBuilder(id);
+            for (int i = 1; i < appended.count(); i++) {
+                ids.append(',').append(messageId(appended.physicalOffset(i)));
+            }
+            id = ids.toString();
+        }
+        SendMessage.Answer header = header(id, message.queueId(), appended.queueOffset(), uniqueKey, recallHandle);
+        int code = StoreResponses.codeOf(appended);
+        return new Reply(code, StoreResponses.remarkOf(code), header.toExt(), Command.NO_BODY);
+    }
+}
