@@ -8,11 +8,6 @@
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     <property name="checks" value="FileLength|MethodLength"/>
   </module>
-  <!-- The broker's list of features is read as a whole, and grows by an entry for each. -->
-  <module name="SuppressionSingleFilter">
-    <property name="files" value="Broker\.java$"/>
-    <property name="message" value="Method addFeatures length"/>
-  </module>
   <!-- Only the API for applications, which docs/api.md lists, must document every method. -->
   <module name="SuppressionSingleFilter">
     <property name="files" value="^(?!.*[\\/]src[\\/]main[\\/]java[\\/]io[\\/]pharos[\\/]((client|junit|admin)[\\/](?!internal)|broker[\\/](config[\\/])?Broker(Config)?\.java|nameserver[\\/](config[\\/])?NameServer(Config)?\.java))"/>

@@ -3,6 +3,7 @@ package io.pharos.broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopReport;
@@ -29,6 +30,7 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.RemotingSetup;
 import io.pharos.server.access.AccessRules;
+import io.pharos.server.config.ConfigKey;
 import io.pharos.store.ArrivalListener;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -59,6 +61,7 @@ final class Assembly implements Contributions {
     private final Arrivals arrivals;
     private final Pipeline pipeline;
     private final SendStages sendStages;
+    private final Map<Class<?>, ExtensionPoint<?>> extensionPoints = new HashMap<>();
     private final List<Feature> features = new ArrayList<>();
     private final List<Consumer<BrokerMetrics>> metrics = new ArrayList<>();
     private final Deque<Supplier<Map<String, String>>> runtimeInfo = new ArrayDeque<>();
@@ -174,6 +177,28 @@ final class Assembly implements Contributions {
     @Override
     public SendStages sendStages() {
         return sendStages;
+    }
+
+    @Override
+    public void keys(ConfigKey<?>... keys) {
+        config.declare(List.of(keys));
+    }
+
+    @Override
+    public void extensionPoint(ExtensionPoint<?> point) {
+        if (extensionPoints.putIfAbsent(point.type(), point) != null) {
+            throw new IllegalStateException(
+                    "two features accept extensions of " + point.type().getSimpleName());
+        }
+    }
+
+    @Override
+    public <T> void extend(Class<T> type, T extension) {
+        ExtensionPoint<?> point = extensionPoints.get(type);
+        if (point == null) {
+            throw new IllegalStateException("no earlier feature accepts extensions of " + type.getSimpleName());
+        }
+        point.add(extension);
     }
 
     @Override

@@ -3,56 +3,21 @@ package io.pharos.broker;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.access.internal.AccessControl;
-import io.pharos.broker.access.internal.feature.AccessFeature;
-import io.pharos.broker.client.Clients;
-import io.pharos.broker.client.internal.feature.ClientsFeature;
-import io.pharos.broker.client.internal.feature.MembershipFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.consumer.internal.feature.PullFeature;
-import io.pharos.broker.dedup.internal.feature.DedupFeature;
-import io.pharos.broker.delay.internal.feature.DelaysFeature;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BrokerCore;
-import io.pharos.broker.frontend.internal.TraceWriter;
 import io.pharos.broker.frontend.internal.feature.FrontEndFeature;
-import io.pharos.broker.group.Groups;
-import io.pharos.broker.group.internal.feature.GroupsFeature;
-import io.pharos.broker.handler.internal.feature.AdministrationFeature;
-import io.pharos.broker.handler.internal.feature.ProgressFeature;
-import io.pharos.broker.handler.internal.feature.SettingsFeature;
-import io.pharos.broker.lite.internal.feature.LiteFeature;
 import io.pharos.broker.memory.internal.MemoryBudget;
-import io.pharos.broker.offset.Offsets;
-import io.pharos.broker.offset.internal.feature.OffsetsFeature;
-import io.pharos.broker.pop.internal.feature.PopFeature;
-import io.pharos.broker.priority.internal.feature.PrioritiesFeature;
-import io.pharos.broker.producer.internal.feature.SendFeature;
-import io.pharos.broker.pull.Pulling;
-import io.pharos.broker.queue.internal.LongPolls;
-import io.pharos.broker.queue.internal.feature.QueuesFeature;
-import io.pharos.broker.quota.internal.feature.QuotaFeature;
 import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replica.internal.feature.ReplicationFeature;
-import io.pharos.broker.replication.internal.ApacheMaster;
-import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.settings.internal.LiveConfig;
-import io.pharos.broker.stats.Statistics;
-import io.pharos.broker.stats.internal.feature.MemoryFeature;
-import io.pharos.broker.stats.internal.feature.StatisticsFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.PendingRestore;
-import io.pharos.broker.tier.internal.feature.TierFeature;
-import io.pharos.broker.timer.internal.feature.TimersFeature;
-import io.pharos.broker.topic.Topics;
-import io.pharos.broker.topic.internal.feature.TopicsFeature;
-import io.pharos.broker.trace.internal.Tracer;
-import io.pharos.broker.trace.internal.feature.TraceFeature;
-import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
-import io.pharos.broker.usage.internal.feature.UsageFeature;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingServer;
 import io.pharos.server.AccessSetup;
@@ -61,7 +26,6 @@ import io.pharos.server.access.Plane;
 import io.pharos.server.access.Planes;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
-import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +64,10 @@ public final class Broker implements AutoCloseable {
 
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    private Broker(LiveConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> extraFeatures)
+    private Broker(
+            LiveConfig config,
+            BrokerThreads threads,
+            List<BiFunction<FeatureContext, StorageFeature, Feature>> extraFeatures)
             throws IOException {
         this.config = config;
         this.threads = threads;
@@ -122,19 +89,16 @@ public final class Broker implements AutoCloseable {
         features = new Assembly(config, storage, access.rules(), threads, arrivals);
         LogLimiter logLimiter = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
         try {
-            addFeatures(
-                    new FeatureContext(
-                            config,
-                            MemoryBudget.ofHeap(),
-                            threads.timer(),
-                            threads.persistence(),
-                            logLimiter,
-                            clock,
-                            users.guard()),
-                    storage,
-                    access,
-                    users);
-            extraFeatures.forEach(feature -> features.add(feature.apply(storage)));
+            FeatureContext context = new FeatureContext(
+                    config,
+                    MemoryBudget.ofHeap(),
+                    threads.timer(),
+                    threads.persistence(),
+                    logLimiter,
+                    clock,
+                    users.guard());
+            new BrokerFeatures(features, context, storage, threads, access, listening).addAll(users);
+            extraFeatures.forEach(feature -> features.add(feature.apply(context, storage)));
             server = features.recover(logLimiter)
                     .name("broker")
                     .secondPort(config.get().whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
@@ -160,110 +124,9 @@ public final class Broker implements AutoCloseable {
                         List.of(new Pulse("an event loop", server::turn, PULSE_TIMEOUT)));
     }
 
-    /** The list of features. Each may use the ones before it; they start in this order, and stop in reverse. */
-    private void addFeatures(FeatureContext context, StorageFeature storage, AccessSetup access, AccessControl users)
-            throws IOException {
-        MessageStore store = storage.store();
-        features.add(new MemoryFeature(context.memory()));
-        var topicsFeature = features.add(new TopicsFeature(context, storage));
-        Topics topics = topicsFeature.table();
-        var retention = features.add(new RetentionFeature(context, storage, topics, threads.retention()));
-        var tier = features.add(new TierFeature(context, storage, retention, threads.tier()));
-        features.add(new UsageFeature(context, store, topics, retention.policy(), tier, threads.verifying()));
-        Groups groups =
-                features.add(new GroupsFeature(context, storage.state())).table();
-        var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));
-        var offsetsFeature = features.add(new OffsetsFeature(context, storage, topicsFeature, groups));
-        Offsets offsets = offsetsFeature.table();
-        var delays = features.add(new DelaysFeature(context, storage, topics, threads.delaying()))
-                .messages();
-        Statistics stats =
-                features.add(new StatisticsFeature(context, topics, groups)).statistics();
-        var nameServers = features.add(new RegistrationFeature(context, store, topics, access))
-                .nameServers();
-        var clients = features.add(
-                new ClientsFeature(context, storage, topics, groups, threads.creating(), this::afterPendingEvents));
-        Clients registry = clients.registry();
-        LongPolls polls = features.add(new QueuesFeature(context, store)).polls();
-        var pull = features.add(new PullFeature(
-                context, store, polls, topics, offsets, clients, stats, threads.reading(), threads.filtering()));
-        Pulling pulls = pull.pulling();
-        features.add(new MembershipFeature(context, clients, topics, groups, nameServers, pulls, pull.filters()));
-        features.add(new ProgressFeature(context, offsetsFeature, clients, pulls, stats));
-        var timers = features.add(new TimersFeature(context, storage, topics, threads.lookups()));
-        var transactions = features.add(new TransactionsFeature(
-                context, storage, topics, offsets, registry, timers.timers(), threads.lookups()));
-        features.add(new DedupFeature(context, storage, topics, transactions, timers.timers(), threads.lookups()));
-        features.add(new PrioritiesFeature());
-        var send = features.add(new SendFeature(context, store, topics, clients, stats));
-        var traces = new TraceWriter(store, context.config(), context.clock());
-        var frontEnds = features.add(new FrontEndFeature(
-                context, topics, groups, registry, nameServers, access, rights, listening, threads.metrics(), traces));
-        var popThreads =
-                new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
-        var pops = features.add(new PopFeature(
-                context,
-                storage,
-                topics,
-                groups,
-                offsets,
-                clients,
-                polls,
-                pull,
-                send.retrying(),
-                stats,
-                frontEnds.cluster(),
-                popThreads));
-        retention.keepLeased(pops.service()::lowestLeases);
-        var lite = features.add(new LiteFeature(
-                context,
-                storage,
-                topics,
-                groups,
-                new LiteFeature.Peers(registry, polls, pops, stats),
-                threads.lite(),
-                threads.reading()));
-        features.add(new TraceFeature(
-                context,
-                new Tracer.Sources(
-                        storage,
-                        topics,
-                        timers.timers(),
-                        transactions,
-                        delays,
-                        offsets,
-                        registry,
-                        pops.service(),
-                        lite.progress(),
-                        pull.filters(),
-                        context.clock()),
-                traces));
-        features.add(new AdministrationFeature(
-                context,
-                storage,
-                topics,
-                groups,
-                offsets,
-                delays,
-                registry,
-                pulls,
-                stats,
-                nameServers,
-                access.rules()));
-        var tables = new ApacheMaster.Tables(topics, groups, offsets.replicated(), delays);
-        var replication = features.add(new ReplicationFeature(
-                context, storage, tables, offsets, nameServers, () -> registry.size() > 0, access));
-        features.add(new QuotaFeature(context, storage, topics, groups, frontEnds));
-        features.add(new SettingsFeature(context, storage.state(), nameServers, replication));
-    }
-
     /** Builds the access rules of the planes. Each request's plane is in its descriptor. */
     static AccessSetup access(BrokerConfig config, Scheduler background, Clock clock) throws IOException {
         return AccessSetup.of(config, new Planes(Map.of(Plane.CLIENT, Set.of())), clock, background);
-    }
-
-    private void afterPendingEvents(Runnable task) {
-        CompletableFuture<Void> unused = listening.thenAccept(started -> started.afterTurn(task));
     }
 
     /**
@@ -272,13 +135,29 @@ public final class Broker implements AutoCloseable {
      * @throws IOException if the port, a file or the directory cannot be used; the one-line message says which and why
      */
     public static Broker start(BrokerConfig config, Clock clock) throws IOException {
-        config.remarks().forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
-        return start(config, BrokerThreads.start(config, clock), List.of());
+        logRemarks(config, false);
+        BrokerConfig declared = config;
+        try {
+            Broker broker = start(config, BrokerThreads.start(config, clock), List.of());
+            declared = broker.config.get();
+            return broker;
+        } finally {
+            // A key is known to be unknown only once the features have declared theirs.
+            logRemarks(declared, true);
+        }
+    }
+
+    private static void logRemarks(BrokerConfig config, boolean aboutUnknownKeys) {
+        config.remarks().stream()
+                .filter(remark -> remark.startsWith("unknown key [") == aboutUnknownKeys)
+                .forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
     }
 
     /** Starts a broker on the given threads, which stop with it, and appends extra features to the list. */
     static Broker start(
-            BrokerConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> extraFeatures)
+            BrokerConfig config,
+            BrokerThreads threads,
+            List<BiFunction<FeatureContext, StorageFeature, Feature>> extraFeatures)
             throws IOException {
         try {
             return new Broker(new LiveConfig(config, threads.clock()), threads, extraFeatures);

@@ -6,6 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.SendMessage;
@@ -27,14 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Brokers of a test on loopback, and a client that speaks the protocol itself. */
 final class BrokerRig implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Further features of the brokers that are started. */
-    final List<Function<StorageFeature, Feature>> features = new ArrayList<>();
+    final List<BiFunction<FeatureContext, StorageFeature, Feature>> features = new ArrayList<>();
 
     private final EventLoop timer = new EventLoop("test-timer");
     private final RemotingClient client;

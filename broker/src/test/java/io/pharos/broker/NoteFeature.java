@@ -6,31 +6,68 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.message.internal.SendChecks;
+import io.pharos.broker.message.internal.SendStage;
 import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.TopicAttribute;
+import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
+import io.pharos.server.config.ConfigKey;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The example of CONTRIBUTING.md: one note that operators set, and that all replicas of a group share. */
-final class NoteFeature implements Feature, StateComponent {
+/**
+ * The example of CONTRIBUTING.md: one note that operators set, and that all replicas of a group share. Each message to a
+ * topic with the attribute {@code note.stamp=true} gets it as a property.
+ */
+final class NoteFeature implements Feature, StateComponent, SendStage {
+    static final String PROPERTY = "NOTE";
+
+    private static final ConfigKey<Long> MAX_LENGTH =
+            ConfigKey.number("maxNoteLength", 100, 0, 1_000, ConfigKey.Use.LIVE, "Characters that a note may have.");
+    private static final TopicAttribute STAMP =
+            new TopicAttribute("note.stamp", Set.of("true", "false")::contains, "true or false");
+
+    private final LiveConfig config;
     private final StateWriter log;
+    private final MemoryAccount memory;
     private volatile String note = "";
 
-    NoteFeature(StorageFeature storage) {
+    NoteFeature(FeatureContext context, StorageFeature storage) {
+        config = context.config();
         log = storage.state();
+        memory = context.memory()
+                .open("note", MemoryBudget.Kind.STORED, Character.BYTES)
+                .countBy(() -> note.length());
     }
 
     @Override
     public void contribute(Contributions broker) {
+        broker.keys(MAX_LENGTH);
+        broker.extend(TopicAttribute.class, STAMP);
+        broker.sendStage(this);
         broker.state(this);
         broker.requests(operator(SetNote.SPEC, Action.UPDATE), query(GetNote.SPEC))
                 .onEventLoop(SetNote.SPEC, this::set)
@@ -40,7 +77,36 @@ final class NoteFeature implements Feature, StateComponent {
 
     /** Responds once the replicas have the record and this broker has applied it. */
     private CompletionStage<Reply> set(SetNote request, Exchange exchange) {
+        int length = request.text().length();
+        if (length > config.get().get(MAX_LENGTH)) {
+            throw new RequestFailed(ResponseCode.INVALID_PARAMETER, "the note is too long; raise " + MAX_LENGTH.name());
+        }
+        memory.require((long) length - note.length(), ResponseCode.SYSTEM_ERROR, "the note was not set");
         return log.commit(this, request.text().getBytes(UTF_8)).thenApply(appended -> Reply.OK);
+    }
+
+    @Override
+    public List<String> properties() {
+        return List.of(PROPERTY);
+    }
+
+    @Override
+    public boolean concerns(SendMessage request, TopicConfig topic) {
+        return "true".equals(STAMP.of(topic));
+    }
+
+    @Override
+    public Message admit(Message message, TopicConfig topic, boolean isDeferred) {
+        Map<String, String> properties = MessageProperties.parse(message.properties());
+        if (properties.containsKey(PROPERTY)) {
+            throw SendChecks.illegal("only the broker sets the property " + PROPERTY);
+        }
+        if (!"true".equals(STAMP.of(topic))) {
+            return message;
+        }
+        properties.put(PROPERTY, note);
+        return Parking.copy(
+                message, message.topic(), message.queueId(), message.sysFlag(), message.preparedOffset(), properties);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.client.internal.PullExemption;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.LogLimiter;
@@ -46,7 +48,7 @@ public final class StuckQueues {
     private final Clock clock;
     private final LogLimiter logLimiter;
     private final Map<Key, Pulls> queues = new ConcurrentHashMap<>();
-    private volatile BiPredicate<String, String> exempt = (group, topic) -> false;
+    private final ExtensionPoint<PullExemption> exemption = new ExtensionPoint<>(PullExemption.class);
     private volatile List<Stuck> found = List.of();
     private long rounds;
 
@@ -111,9 +113,19 @@ public final class StuckQueues {
         }
     }
 
-    /** Leaves out the groups and topics that need no pulls, because they are consumed by pop. */
+    /** The point at which pop names the subscriptions that need no pulls. Not part of the public API. */
+    public ExtensionPoint<PullExemption> exemption() {
+        return exemption;
+    }
+
+    /**
+     * Leaves out the groups and topics that need no pulls, because they are consumed by pop.
+     *
+     * @deprecated a broker's features do this themselves
+     */
+    @Deprecated
     public void exempt(BiPredicate<String, String> groupAndTopic) {
-        exempt = groupAndTopic;
+        exemption.add((PullExemption) groupAndTopic::test);
     }
 
     private Key key(String group, String topic, int queueId, long connectionId) {
@@ -234,7 +246,9 @@ public final class StuckQueues {
         /** Checks all queues of a group, unless there are too many. */
         private void check(ConsumerGroup group) {
             parts(group).forEach((topic, parts) -> {
-                int count = exempt.test(group.name(), topic) ? 0 : rules.readQueues.applyAsInt(topic);
+                int count = exemption.orElse(PullExemption.NONE).isExempt(group.name(), topic)
+                        ? 0
+                        : rules.readQueues.applyAsInt(topic);
                 for (long part : parts) {
                     for (int queueId = 0; queueId < count && !isIncomplete; queueId++) {
                         check(group, new Key(group.name(), topic, queueId, part));

@@ -2,6 +2,7 @@ package io.pharos.broker.offset;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
@@ -65,7 +66,7 @@ public final class Offsets {
 
     private volatile @Nullable OffsetState state;
 
-    private volatile PopProgress pop = PopProgress.NONE;
+    private final ExtensionPoint<PopProgress> pop = new ExtensionPoint<>(PopProgress.class);
 
     private Offsets(OffsetFile file, QueueBounds bounds, OffsetQuota quota, ProgressTable table) {
         this.file = file;
@@ -319,19 +320,19 @@ public final class Offsets {
         }
     }
 
-    /** Keeps the progress of pop consumers in step with resets, copies and deletions. */
-    public void follow(PopProgress progress) {
-        pop = progress;
+    /** Keeps the progress of pop consumers in step with resets, copies and deletions. Not part of the public API. */
+    public ExtensionPoint<PopProgress> popProgress() {
+        return pop;
     }
 
     /** Lets pops continue at an offset that a client has committed. */
     public void movePops(String group, String topic, int queueId, long offset) {
-        pop.offsetCommitted(group, topic, queueId, offset);
+        pop.orElse(PopProgress.NONE).offsetCommitted(group, topic, queueId, offset);
     }
 
     /** How many messages at or after its offset a group has acknowledged by pop. */
     public long finishedAfter(String group, String topic, int queueId, long offset) {
-        return pop.finishedAfter(group, topic, queueId, offset);
+        return pop.orElse(PopProgress.NONE).finishedAfter(group, topic, queueId, offset);
     }
 
     /**
@@ -358,7 +359,7 @@ public final class Offsets {
         GroupTopic key = new GroupTopic(group, topic);
         targets.forEach((queueId, offset) -> checkedEnd("reset to", key, queueId, offset));
         store("reset of " + key.describe(), Map.of(key, new TreeMap<>(targets)), Progress::reset);
-        pop.offsetsReset(group, topic);
+        pop.orElse(PopProgress.NONE).offsetsReset(group, topic);
     }
 
     /** Returns the target of a pending reset; empty if there is none. */
@@ -385,7 +386,7 @@ public final class Offsets {
             }
         }
         if (!copies.isEmpty()) {
-            copies.keySet().forEach(key -> pop.forget(to, key.topic()));
+            copies.keySet().forEach(key -> pop.orElse(PopProgress.NONE).forget(to, key.topic()));
             store("copy to group[" + Quoted.bounded(to) + "]", copies, Progress::replace);
         }
         return copies.values().stream().mapToInt(Map::size).sum();
@@ -421,7 +422,7 @@ public final class Offsets {
      * rejected.
      */
     public void deleteGroup(String group) {
-        pop.forget(group, null);
+        pop.orElse(PopProgress.NONE).forget(group, null);
         delete(() -> table.removeGroup(group), OffsetState.DELETE_GROUP, group);
     }
 

@@ -1,6 +1,8 @@
 package io.pharos.broker.send;
 
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.message.internal.StoreResponses;
+import io.pharos.broker.send.internal.RetryCounter;
 import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.Parking;
@@ -46,7 +48,7 @@ public final class Retrying {
     private volatile SendSettings settings;
     private final SendObserver observer;
     private final HostShares newTopics;
-    private volatile ToIntBiFunction<String, MessageRecord> popRetries = (group, record) -> 0;
+    private final ExtensionPoint<RetryCounter> popRetries = new ExtensionPoint<>(RetryCounter.class);
 
     /**
      * Creates the service.
@@ -70,9 +72,19 @@ public final class Retrying {
         this.newTopics = newTopics;
     }
 
-    /** Sets the source of a group's pop retries of a message, which its record does not count. */
+    /** The point at which pop adds its retries. Not part of the public API. */
+    public ExtensionPoint<RetryCounter> retryCounter() {
+        return popRetries;
+    }
+
+    /**
+     * Sets the source of a group's pop retries of a message, which its record does not count.
+     *
+     * @deprecated a broker's features do this themselves
+     */
+    @Deprecated
     public void countPopRetriesBy(ToIntBiFunction<String, MessageRecord> source) {
-        popRetries = source;
+        popRetries.add((RetryCounter) source::applyAsInt);
     }
 
     void configure(SendSettings next) {
@@ -137,7 +149,9 @@ public final class Retrying {
         int max = requested == null ? retry.maxTimes() : requested;
         // The broker's own lease of a dead letter is not a retry.
         int retries = record.reconsumeTimes()
-                + Math.min(popRetries.applyAsInt(request.group(), record), Math.max(0, retry.maxTimes()));
+                + Math.min(
+                        popRetries.orElse(RetryCounter.NONE).retries(request.group(), record),
+                        Math.max(0, retry.maxTimes()));
         boolean dead = request.delayLevel() < 0 || retry.queues() <= 0 || retries >= max;
         return sendBack(request, record, retries, dead, host, creating);
     }

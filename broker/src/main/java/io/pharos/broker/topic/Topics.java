@@ -2,11 +2,14 @@ package io.pharos.broker.topic;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
+import io.pharos.broker.topic.internal.TopicAttribute;
 import io.pharos.broker.topic.internal.TopicAttributes;
+import io.pharos.broker.topic.internal.TopicCheck;
 import io.pharos.protocol.broker.AttributeChanges;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Quoted;
@@ -52,7 +55,8 @@ public final class Topics {
     private final TopicSettings settings;
     private final TableQuota quota;
 
-    private volatile Consumer<List<Change>> featureCheck = changes -> {};
+    private final ExtensionPoint<TopicCheck> checks = new ExtensionPoint<>(TopicCheck.class);
+    private final ExtensionPoint<TopicAttribute> attributes = new ExtensionPoint<>(TopicAttribute.class);
     private final Clock clock;
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private final Object writeLock = new Object();
@@ -359,8 +363,8 @@ public final class Topics {
             Map<String, TopicConfig> changed = new TreeMap<>();
             for (TopicConfig topic : wanted) {
                 TopicConfig before = changed.getOrDefault(topic.name(), find(topic.name()));
-                TopicConfig after = topic.withAttributes(
-                        TopicAttributes.apply(topic, before == null ? Map.of() : before.attributes()));
+                TopicConfig after = topic.withAttributes(TopicAttributes.apply(
+                        topic, before == null ? Map.of() : before.attributes(), attributes.all()));
                 if (!after.equals(before)) {
                     changed.put(topic.name(), after);
                     changes.add(new Change(before, after));
@@ -371,16 +375,26 @@ public final class Topics {
                 return changes;
             }
             approval.accept(changes);
-            featureCheck.accept(changes);
+            checks.all().forEach(check -> check.check(changes));
             wanted.forEach(this::startGraceIfLosingWrite);
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
         return changes;
     }
 
-    /** Adds a check of all changes by {@link #putAll}, which throws to refuse them. Not part of the public API. */
+    /**
+     * Adds a check of all changes by {@link #putAll}, which throws to refuse them.
+     *
+     * @deprecated pass the check to {@link #putAll(List, Consumer)}
+     */
+    @Deprecated
     public void checkChangesBy(Consumer<List<Change>> check) {
-        featureCheck = featureCheck.andThen(check);
+        checks.add((TopicCheck) check::accept);
+    }
+
+    /** The points at which features add checks and attributes. Not part of the public API. */
+    public List<ExtensionPoint<?>> extensionPoints() {
+        return List.of(checks, attributes);
     }
 
     private void requireSettled() {

@@ -41,8 +41,8 @@ public final class ConfigStore<L> {
 
     private final GenerationalFile file;
     private final List<String> corruptFiles;
-    private final Settings base;
-    private final KeyCatalog catalog;
+    private volatile Settings base;
+    private volatile KeyCatalog catalog;
     private final Set<String> blackList;
     private final Function<Settings, L> view;
     private final LogLimiter logLimiter;
@@ -50,6 +50,9 @@ public final class ConfigStore<L> {
 
     /** Changed keys and their values, as on disk. Guarded by {@link #updating}. */
     private final Map<ConfigKey<?>, Object> overlay;
+
+    /** The stored updates at startup, for the keys that are declared later. */
+    private final Map<String, String> stored;
 
     /** Whether a listener has failed to apply the effective configuration. Guarded by {@link #updating}. */
     private boolean listenerFailed;
@@ -65,6 +68,7 @@ public final class ConfigStore<L> {
             List<String> corruptFiles,
             Settings base,
             Map<ConfigKey<?>, Object> overlay,
+            Map<String, String> stored,
             Function<Settings, L> view,
             LogLimiter logLimiter) {
         this.file = file;
@@ -75,6 +79,7 @@ public final class ConfigStore<L> {
         this.view = view;
         this.logLimiter = logLimiter;
         this.overlay = overlay;
+        this.stored = stored;
         this.state = State.of(base.with(overlay), view, 0);
     }
 
@@ -99,11 +104,10 @@ public final class ConfigStore<L> {
                     loaded.source().map(Path::toString).orElse("nothing"));
         }
         Map<ConfigKey<?>, Object> overlay = new HashMap<>();
-        loaded.content().ifPresent(content -> {
-            String text = new String(content, StandardCharsets.UTF_8);
-            SettingsReader.properties(text)
-                    .forEach((name, value) -> restore(base.catalog().find(name), name, value, overlay));
-        });
+        Map<String, String> stored = loaded.content()
+                .map(content -> SettingsReader.properties(new String(content, StandardCharsets.UTF_8)))
+                .orElse(Map.of());
+        stored.forEach((name, value) -> restore(base.catalog().find(name), name, value, overlay));
         overlay.forEach((key, value) -> {
             if (!value.equals(base.get(key))) {
                 LOG.warn(
@@ -113,7 +117,28 @@ public final class ConfigStore<L> {
                         base.get(key));
             }
         });
-        return new ConfigStore<>(file, loaded.problems(), base, overlay, view, logLimiter);
+        return new ConfigStore<>(file, loaded.problems(), base, overlay, stored, view, logLimiter);
+    }
+
+    /**
+     * Adds keys that were unknown when the configuration was read, with their configured values and stored updates.
+     * Must precede the first update. Listeners are not notified. Not part of the public API.
+     *
+     * @throws IllegalArgumentException if a name is in use or looks like that of a secret, or a configured value is invalid
+     */
+    public void declare(List<ConfigKey<?>> keys) {
+        synchronized (updating) {
+            Settings extended = base.declaring(keys);
+            base = extended;
+            catalog = extended.catalog();
+            for (ConfigKey<?> key : keys) {
+                String value = stored.get(key.name());
+                if (value != null) {
+                    restore(key, key.name(), value, overlay);
+                }
+            }
+            state = State.of(extended.with(overlay), view, state.updates());
+        }
     }
 
     /** The effective configuration. */

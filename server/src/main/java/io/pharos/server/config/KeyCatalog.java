@@ -39,6 +39,13 @@ public final class KeyCatalog {
         return new KeyCatalog(server, byName);
     }
 
+    /** This catalog with further keys. */
+    KeyCatalog with(List<ConfigKey<?>> keys) {
+        Map<String, ConfigKey<?>> all = new LinkedHashMap<>(byName);
+        keys.forEach(key -> add(key, all));
+        return new KeyCatalog(server, all);
+    }
+
     /** The server's name in error messages. */
     public String server() {
         return server;

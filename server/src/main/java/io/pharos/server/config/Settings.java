@@ -1,7 +1,9 @@
 package io.pharos.server.config;
 
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.access.AddressList;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +121,34 @@ public class Settings {
         Map<ConfigKey<?>, Object> changed = new HashMap<>(values);
         changed.putAll(changes);
         return new Settings(catalog, changed, extras, remarks);
+    }
+
+    /** These settings with further keys, which take the values that were read as those of unknown keys. */
+    final Settings declaring(List<ConfigKey<?>> keys) {
+        Map<ConfigKey<?>, Object> known = new HashMap<>(values);
+        Map<String, String> unknown = new HashMap<>(extras);
+        List<String> remaining = new ArrayList<>(remarks);
+        for (ConfigKey<?> key : keys) {
+            if (SecuritySettings.looksSecret(key.name())) {
+                // The value of such a key is dropped while the key is unknown.
+                throw new IllegalArgumentException(key.name() + " looks like a secret; add it to the catalog instead");
+            }
+            String text = unknown.remove(key.name());
+            if (text != null) {
+                known.put(key, parse(key, text));
+                remaining.removeIf(remark -> remark.startsWith("unknown key [" + key.name() + "]"));
+            }
+        }
+        return new Settings(catalog.with(keys), known, unknown, remaining);
+    }
+
+    private static Object parse(ConfigKey<?> key, String text) {
+        try {
+            return key.parse(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException(
+                    key.name() + "=[" + Quoted.bounded(text) + "]: " + invalid.getMessage(), invalid);
+        }
     }
 
     private Stream<String> items(ConfigKey<String> key) {

@@ -15,6 +15,7 @@ import io.pharos.remoting.Interceptor;
 import io.pharos.remoting.RemotingObserver;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
+import io.pharos.server.config.ConfigKey;
 import io.pharos.store.ArrivalListener;
 import java.io.IOException;
 import java.util.Map;
@@ -49,6 +50,24 @@ public interface Contributions {
 
     /** The stages of all features. Complete once the state is restored. */
     SendStages sendStages();
+
+    /**
+     * Declares configuration keys. They get their values from the file, the flags and run-time updates, like all others.
+     * Read them after this call, not in the feature's constructor. Their names must not look like those of secrets.
+     *
+     * @throws IllegalArgumentException if a name is in use, or a configured value is invalid
+     */
+    void keys(ConfigKey<?>... keys);
+
+    /** Lets later features {@link #extend} this one. */
+    void extensionPoint(ExtensionPoint<?> point);
+
+    /**
+     * Adds to an earlier feature, for example an attribute to the topics.
+     *
+     * @throws IllegalStateException if no earlier feature has an extension point of the type
+     */
+    <T> void extend(Class<T> type, T extension);
 
     /** The bounded pool for a kind of blocking work. */
     WorkerPool pool(Pool pool);

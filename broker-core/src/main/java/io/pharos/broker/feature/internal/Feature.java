@@ -2,7 +2,7 @@ package io.pharos.broker.feature.internal;
 
 /**
  * One subject of a broker, such as pop or timers. Its constructor takes the earlier features that it needs, so the list in
- * {@code Broker} has no cycles.
+ * {@code BrokerFeatures} has no cycles.
  */
 public interface Feature {
     /** Called once, right after construction and before the state is restored. */

@@ -6,6 +6,7 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.LiveSettings;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ConfigStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,6 +46,12 @@ public final class LiveConfig implements Supplier<BrokerConfig> {
 
     public ServicePermission permission() {
         return permission;
+    }
+
+    /** Adds the keys of a feature, before the broker serves requests. See {@link ConfigStore#declare}. */
+    public void declare(List<ConfigKey<?>> keys) {
+        store.declare(keys);
+        current = current.updated(store.current());
     }
 
     public void onChange(Consumer<BrokerConfig> listener) {

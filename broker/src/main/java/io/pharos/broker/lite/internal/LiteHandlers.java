@@ -25,6 +25,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The requests of lite consumers. */
 public final class LiteHandlers implements LiteReceipts {
@@ -106,5 +107,10 @@ public final class LiteHandlers implements LiteReceipts {
     @Override
     public CompletableFuture<Long> changeInvisibleTime(ChangeInvisibleTime request, long expectedVisibleAt) {
         return service.changeInvisibleTime(request, expectedVisibleAt);
+    }
+
+    @Override
+    public CompletableFuture<?> forget(String group, @Nullable String topic) {
+        return service.forget(group, topic);
     }
 }

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.pull.PullObserver;
 import io.pharos.broker.request.internal.AccessGuard;
@@ -28,30 +29,25 @@ import io.pharos.remoting.RequestTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** The requests of pop consumers. */
 public final class PopHandlers {
     private final PopService service;
     private final PullObserver observer;
     private final AccessGuard guard;
-    private volatile @Nullable LiteReceipts lite;
+    private final ExtensionPoint<LiteReceipts> lite;
 
     /** {@code observer} is notified of delivered messages. */
-    public PopHandlers(PopService service, PullObserver observer, AccessGuard guard) {
+    public PopHandlers(
+            PopService service, PullObserver observer, AccessGuard guard, ExtensionPoint<LiteReceipts> lite) {
+        this.lite = lite;
         this.guard = guard;
         this.service = service;
         this.observer = observer;
-    }
-
-    /** Sets what serves the receipts that name a lite topic. */
-    public void serveLiteBy(LiteReceipts receipts) {
-        lite = receipts;
     }
 
     /** {@code disk} runs peeks. */
@@ -132,7 +128,7 @@ public final class PopHandlers {
 
     private CompletionStage<Reply> ack(AckMessage request) {
         if (request.liteTopic() != null) {
-            return Objects.requireNonNull(lite).ack(request).thenApply(done -> Reply.OK);
+            return lite.all().get(0).ack(request).thenApply(done -> Reply.OK);
         }
         return service.ack(
                         queueOf(request),
@@ -163,7 +159,7 @@ public final class PopHandlers {
             service.checkVisibleAt(queueOf(delivery), delivery.offset(), receipt.popTime(), expected);
         }
         CompletableFuture<Long> changed = isLite
-                ? Objects.requireNonNull(lite).changeInvisibleTime(request, expected)
+                ? lite.all().get(0).changeInvisibleTime(request, expected)
                 : service.changeInvisibleTime(
                         queueOf(delivery),
                         delivery.offset(),

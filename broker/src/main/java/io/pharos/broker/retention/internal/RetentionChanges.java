@@ -3,6 +3,7 @@ package io.pharos.broker.retention.internal;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.TopicCheck;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.storage.ReserveTime;
@@ -11,13 +12,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Activates the {@code reserve.time} that a request changes. The record precedes the topic's own, so a failure between the two
  * leaves a value that is not active and expires nothing.
  */
-public final class RetentionChanges implements Consumer<List<Topics.Change>> {
+public final class RetentionChanges implements TopicCheck {
     private final RetentionTable table;
     private final ChangeLog log;
     private final MemoryAccount memory;
@@ -29,7 +29,7 @@ public final class RetentionChanges implements Consumer<List<Topics.Change>> {
     }
 
     @Override
-    public void accept(List<Topics.Change> changes) {
+    public void check(List<Topics.Change> changes) {
         Map<String, Long> changed = new TreeMap<>();
         long growth = 0;
         for (Topics.Change change : changes) {

@@ -9,6 +9,7 @@ import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,8 +31,24 @@ public final class TopicAttributes {
      * @throws RequestFailed 29 for an attribute or a value that this broker does not support
      */
     public static Map<String, String> apply(TopicConfig request, Map<String, String> before) {
-        return AttributeChanges.apply(
-                "topic[" + request.name() + "]", before, request.attributes(), allowedAttributes(request));
+        return apply(request, before, List.of());
+    }
+
+    /** As {@link #apply(TopicConfig, Map)}, with the attributes that features have added. */
+    public static Map<String, String> apply(
+            TopicConfig request, Map<String, String> before, List<TopicAttribute> added) {
+        Map<String, Set<String>> allowed = allowedAttributes(request);
+        for (TopicAttribute attribute : added) {
+            String value = request.attributes().getOrDefault("+" + attribute.name(), attribute.of(request));
+            if (value != null && !attribute.isValid().test(value)) {
+                throw new RequestFailed(
+                        ResponseCode.INVALID_PARAMETER,
+                        "topic[" + request.name() + "]: attribute[" + attribute.name() + "] cannot be ["
+                                + Quoted.bounded(value) + "]; use " + attribute.expected());
+            }
+            allowed.put(attribute.name(), value == null ? Set.of() : Set.of(value));
+        }
+        return AttributeChanges.apply("topic[" + request.name() + "]", before, request.attributes(), allowed);
     }
 
     private static Map<String, Set<String>> allowedAttributes(TopicConfig topic) {

@@ -1,9 +1,11 @@
 package io.pharos.broker.client.internal.feature;
 
+import io.pharos.broker.access.internal.Rights;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.client.QueueLocks;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.pull.PullGroups;
 import io.pharos.broker.send.RetryGroups;
@@ -17,7 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +39,7 @@ public final class GroupRules implements PullGroups, RetryGroups {
     private final QueueLocks locks;
     private final Executor creating;
     private final LogLimiter logLimiter;
-    private volatile BiPredicate<String, String> poppedLast = (group, topic) -> false;
+    private final ExtensionPoint<PopHistory> popHistory = new ExtensionPoint<>(PopHistory.class);
 
     /** The groups whose creation is pending. Many pulls may use a group before it exists. */
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
@@ -65,15 +66,21 @@ public final class GroupRules implements PullGroups, RetryGroups {
         this.logLimiter = logLimiter;
     }
 
-    /** Sets the test for whether a group's latest progress in a topic was made by pop. */
-    public void poppedLastBy(BiPredicate<String, String> groupAndTopic) {
-        poppedLast = groupAndTopic;
+    /** Knows how groups have consumed. */
+    @FunctionalInterface
+    public interface PopHistory {
+        /** Whether a group's latest progress in a topic was made by pop. */
+        boolean poppedLast(String group, String topic);
+    }
+
+    ExtensionPoint<PopHistory> popHistory() {
+        return popHistory;
     }
 
     @Override
     public boolean onlyPops(String group, String topic) {
         ConsumerGroup online = clients.group(group);
-        return poppedLast.test(group, topic)
+        return popHistory.all().stream().anyMatch(history -> history.poppedLast(group, topic))
                 && (online == null
                         || online.members().stream()
                                 .noneMatch(member -> member.membership().isPushed()));

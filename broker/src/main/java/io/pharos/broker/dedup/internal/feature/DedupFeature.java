@@ -16,6 +16,7 @@ import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.TopicCheck;
 import io.pharos.broker.topic.internal.metrics.TopicMetrics;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.protocol.extension.Deduplication;
@@ -102,7 +103,7 @@ public final class DedupFeature implements Feature, MasterService {
         storage.store().localTier().keepLocal(this::longestWindow);
         broker.sendStage(new DedupStage(deduplicator, timers));
         broker.masterService(this);
-        topics.checkChangesBy(this::requireLevel);
+        broker.extend(TopicCheck.class, this::requireLevel);
         broker.requests(client(GetDedupWindow.SPEC, Action.PUB)
                         .onTopic(GetDedupWindow::topic)
                         .onAnyReplica())

@@ -23,6 +23,7 @@ import io.pharos.broker.lite.internal.LiteRules;
 import io.pharos.broker.lite.internal.LiteSends;
 import io.pharos.broker.lite.internal.LiteService;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.pop.internal.LiteReceipts;
 import io.pharos.broker.pop.internal.feature.PopFeature;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
@@ -32,6 +33,7 @@ import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.TopicCheck;
 import io.pharos.broker.topic.internal.metrics.TopicMetrics;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
@@ -127,13 +129,13 @@ public final class LiteFeature implements Feature, LiteRules {
                         storage.state().snapshots()::touch));
         admin = new LiteAdmin(service);
         handlers = new LiteHandlers(service, peers.statistics, context.guard());
-        pops.serveLiteBy(handlers, service::forget);
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.state(service.component());
         broker.sendStage(new LiteSends(service, storage.state(), context.memory()));
+        broker.extend(LiteReceipts.class, handlers);
         broker.masterService(service);
         handlers.enter(broker.requests(
                 describe(PopLiteMessage.SPEC),
@@ -145,7 +147,7 @@ public final class LiteFeature implements Feature, LiteRules {
         broker.stage(
                 Stage.ROLE,
                 request -> request.spec().equals(InvokeBrokerToResetOffset.SPEC) ? this::refuseReset : null);
-        topics.checkChangesBy(this::requireLevel);
+        broker.extend(TopicCheck.class, this::requireLevel);
         broker.metrics(this::show);
         broker.onStart(() -> periodic.addAll(List.of(
                 context.timer().every(TICK, service::tick),

@@ -63,6 +63,7 @@ public final class OffsetsFeature implements Feature {
 
     @Override
     public void contribute(Contributions broker) {
+        broker.extensionPoint(offsets.popProgress());
         offsets.logTo(storage.state(), storage.role());
         topics.onReplayedDeletion(topic -> offsets.replicated().forgetTopic(topic));
         broker.onConfigure(next -> rescheduleMaintenance(next, false));

@@ -5,12 +5,15 @@ import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
+import io.pharos.broker.client.internal.PullExemption;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.client.internal.feature.GroupRules;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.consumer.internal.feature.PullFeature;
 import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
@@ -29,7 +32,9 @@ import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.retention.internal.Expirer;
 import io.pharos.broker.send.Retrying;
+import io.pharos.broker.send.internal.RetryCounter;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
@@ -61,7 +66,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -89,8 +93,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
     private final PopService service;
     private final RequestModes modes;
     private final PopHandlers handlers;
-    private volatile BiFunction<String, @Nullable String, CompletableFuture<?>> forgetLite =
-            (group, topic) -> CompletableFuture.completedFuture(null);
+    private final ExtensionPoint<LiteReceipts> lite = new ExtensionPoint<>(LiteReceipts.class);
 
     /**
      * The threads that it runs on.
@@ -141,7 +144,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                         pull.filters(),
                         limits,
                         context.logLimiter()));
-        handlers = new PopHandlers(service, statistics, context.guard());
+        handlers = new PopHandlers(service, statistics, context.guard(), lite);
         modes = new RequestModes(
                 config.get().configFolder().resolve("messageRequestMode.json"), FileOps.system(), storage.state());
     }
@@ -155,11 +158,15 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
         enterRequests(broker);
 
         // A group may move between pull and pop, so the earlier features ask pop about it.
-        offsets.follow(this);
-        clients.rules().poppedLastBy(service::poppedLast);
-        clients.stuck().exempt(service::isPopping);
-        retrying.countPopRetriesBy((group, record) ->
-                service.retries(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset()));
+        broker.extend(PopProgress.class, this);
+        broker.extend(GroupRules.PopHistory.class, service::poppedLast);
+        broker.extend(PullExemption.class, service::isPopping);
+        broker.extend(
+                RetryCounter.class,
+                (group, record) ->
+                        service.retries(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset()));
+        broker.extend(Expirer.Leases.class, service::lowestLeases);
+        broker.extensionPoint(lite);
 
         broker.metrics(metrics -> {
             metrics.server()
@@ -223,12 +230,6 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                 .enter(table, broker.pool(Pool.ADMIN));
     }
 
-    /** Passes on the receipts that name a lite topic, and the removal of a group's progress in a topic or in all. */
-    public void serveLiteBy(LiteReceipts receipts, BiFunction<String, @Nullable String, CompletableFuture<?>> forget) {
-        handlers.serveLiteBy(receipts);
-        forgetLite = forget;
-    }
-
     /** Returns a topic, or throws {@link RequestFailed} if a group may not read it. */
     public TopicConfig checkReadable(String group, String topic) {
         return pullRules.checkReadable(group, topic, null, store);
@@ -264,7 +265,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
     public void forget(String group, @Nullable String topic) {
         try {
             service.forget(group, topic).join();
-            forgetLite.apply(group, topic).join();
+            lite.all().forEach(receipts -> receipts.forget(group, topic).join());
             if (topic == null) {
                 modes.deleteGroup(group).join();
             }

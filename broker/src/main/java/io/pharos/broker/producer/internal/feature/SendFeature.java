@@ -78,6 +78,7 @@ public final class SendFeature implements Feature {
 
     @Override
     public void contribute(Contributions broker) {
+        broker.extensionPoint(retrying.retryCounter());
         Sending sending =
                 new Sending(store, topics, writability, retrying, settings, surroundings, broker.sendStages());
         RequestTable.Builder table = broker.requests(

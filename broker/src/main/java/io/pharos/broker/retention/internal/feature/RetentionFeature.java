@@ -5,24 +5,27 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.retention.internal.ClockCheck;
 import io.pharos.broker.retention.internal.Expirer;
 import io.pharos.broker.retention.internal.RetentionChanges;
 import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.broker.retention.internal.RetentionTable;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.TopicCheck;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.store.QueueName;
 import io.pharos.store.internal.queue.QueueKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +45,8 @@ public final class RetentionFeature implements Feature {
     private final MemoryAccount memory;
     private final RetentionPolicy policy;
     private final Expirer expirer;
-    private volatile Expirer.Leases leases = cutoffs -> Map.of();
-    private volatile BooleanSupplier isClockConfirmed = () -> true;
+    private final ExtensionPoint<Expirer.Leases> leases = new ExtensionPoint<>(Expirer.Leases.class);
+    private final ExtensionPoint<ClockCheck> clockChecks = new ExtensionPoint<>(ClockCheck.class);
     private final EventLoop thread;
 
     /** Creates the feature, which closes {@code thread} when the broker stops. */
@@ -67,8 +70,8 @@ public final class RetentionFeature implements Feature {
                 storage.store(),
                 storage.state(),
                 memory,
-                cutoffs -> leases.lowestVisibleAfter(cutoffs),
-                () -> isClockConfirmed.getAsBoolean(),
+                this::lowestLeases,
+                () -> clockChecks.all().stream().allMatch(ClockCheck::isConfirmed),
                 context.clock());
     }
 
@@ -79,28 +82,24 @@ public final class RetentionFeature implements Feature {
     private Map<QueueKey, Long> leased() {
         Long since = storage.store().expiry().cutoff(LEASE_GRACE.toMillis()).millis();
         Map<QueueKey, Long> first = new HashMap<>();
-        leases.lowestVisibleAfter(
-                        topics.all().keySet().stream().collect(Collectors.toMap(topic -> topic, topic -> since)))
+        lowestLeases(topics.all().keySet().stream().collect(Collectors.toMap(topic -> topic, topic -> since)))
                 .forEach((queue, offset) -> first.put(new QueueKey(queue.topic(), queue.queueId()), offset));
         return first;
     }
 
-    /** Expires nothing while another clock contradicts the broker's, or cannot be read. The check must not block. */
-    public void confirmClockBy(BooleanSupplier check) {
-        isClockConfirmed = check;
-    }
-
-    /** Keeps the messages that pop still retries. */
-    public void keepLeased(Expirer.Leases pops) {
-        leases = pops;
+    private Map<QueueName, Long> lowestLeases(Map<String, Long> millisByTopic) {
+        return leases.orElse(cutoffs -> Map.of()).lowestVisibleAfter(millisByTopic);
     }
 
     @Override
     public void contribute(Contributions broker) {
+        broker.extensionPoint(leases);
+        broker.extensionPoint(clockChecks);
         broker.state(table);
         broker.onConfigure(this::holdClockJumps);
         broker.masterService(expirer);
-        topics.checkChangesBy(new RetentionChanges(table, storage.state().changesOf(table), memory));
+        broker.extend(
+                TopicCheck.class, new RetentionChanges(table, storage.state().changesOf(table), memory));
         broker.onStart(this::start);
         broker.onStop(StopStage.FINISH, report -> {
             expirer.stop();

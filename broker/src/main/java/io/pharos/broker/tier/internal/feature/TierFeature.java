@@ -11,6 +11,7 @@ import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.memory.internal.MemoryPool;
+import io.pharos.broker.retention.internal.ClockCheck;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.Tier;
@@ -74,11 +75,11 @@ public final class TierFeature implements Feature {
                 threads.reads(),
                 context.clock());
         cache.countBy(tier::cachedBytes);
-        retention.confirmClockBy(tier::isClockConfirmed);
     }
 
     @Override
     public void contribute(Contributions broker) {
+        broker.extend(ClockCheck.class, tier::isClockConfirmed);
         broker.state(tier.state());
         broker.masterService(tier);
         broker.onRecover(tier::resumeLostQueues);

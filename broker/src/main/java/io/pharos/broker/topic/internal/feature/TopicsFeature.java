@@ -64,6 +64,7 @@ public final class TopicsFeature implements Feature {
 
     @Override
     public void contribute(Contributions broker) {
+        topics.extensionPoints().forEach(broker::extensionPoint);
         topics.logTo(storage.state(), this::deleted);
         broker.onConfigure(next -> topics.autoCreate(config.live().autoCreateTopicEnable()));
         broker.metrics(metrics -> metrics.gauge(

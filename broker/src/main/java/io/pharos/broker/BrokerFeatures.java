@@ -1,0 +1,240 @@
+package io.pharos.broker;
+
+import io.pharos.broker.access.internal.AccessControl;
+import io.pharos.broker.access.internal.feature.AccessFeature;
+import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.client.internal.feature.MembershipFeature;
+import io.pharos.broker.consumer.internal.feature.PullFeature;
+import io.pharos.broker.dedup.internal.feature.DedupFeature;
+import io.pharos.broker.delay.DelayedMessages;
+import io.pharos.broker.delay.internal.feature.DelaysFeature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.frontend.internal.TraceWriter;
+import io.pharos.broker.frontend.internal.feature.FrontEndFeature;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.group.internal.feature.GroupsFeature;
+import io.pharos.broker.handler.internal.feature.AdministrationFeature;
+import io.pharos.broker.handler.internal.feature.ProgressFeature;
+import io.pharos.broker.handler.internal.feature.SettingsFeature;
+import io.pharos.broker.lite.internal.feature.LiteFeature;
+import io.pharos.broker.offset.internal.feature.OffsetsFeature;
+import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.priority.internal.feature.PrioritiesFeature;
+import io.pharos.broker.producer.internal.feature.SendFeature;
+import io.pharos.broker.pull.Pulling;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.queue.internal.feature.QueuesFeature;
+import io.pharos.broker.quota.internal.feature.QuotaFeature;
+import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.registration.internal.feature.RegistrationFeature;
+import io.pharos.broker.replica.internal.feature.ReplicationFeature;
+import io.pharos.broker.replication.internal.ApacheMaster;
+import io.pharos.broker.retention.internal.feature.RetentionFeature;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.stats.internal.feature.MemoryFeature;
+import io.pharos.broker.stats.internal.feature.StatisticsFeature;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.tier.internal.feature.TierFeature;
+import io.pharos.broker.timer.internal.feature.TimersFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import io.pharos.broker.trace.internal.Tracer;
+import io.pharos.broker.trace.internal.feature.TraceFeature;
+import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
+import io.pharos.broker.usage.internal.feature.UsageFeature;
+import io.pharos.remoting.RemotingServer;
+import io.pharos.server.AccessSetup;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/** The list of a broker's features. Each may use the ones before it; they start in this order, and stop in reverse. */
+final class BrokerFeatures {
+    private final Assembly features;
+    private final FeatureContext context;
+    private final StorageFeature storage;
+    private final MessageStore store;
+    private final BrokerThreads threads;
+    private final AccessSetup access;
+    private final CompletableFuture<RemotingServer> listening;
+
+    private record State(
+            Topics topics,
+            Groups groups,
+            AccessFeature rights,
+            OffsetsFeature offsets,
+            DelayedMessages delays,
+            Statistics stats) {}
+
+    private record Consumers(NameServers nameServers, ClientsFeature clients, LongPolls polls, PullFeature pull) {}
+
+    private record Sends(TimersFeature timers, TransactionsFeature transactions, SendFeature send) {}
+
+    /** {@code listening} completes once the port is open. */
+    BrokerFeatures(
+            Assembly features,
+            FeatureContext context,
+            StorageFeature storage,
+            BrokerThreads threads,
+            AccessSetup access,
+            CompletableFuture<RemotingServer> listening) {
+        this.features = features;
+        this.context = context;
+        this.storage = storage;
+        this.threads = threads;
+        this.access = access;
+        this.listening = listening;
+        store = storage.store();
+    }
+
+    void addAll(AccessControl users) throws IOException {
+        State state = addState(users);
+        Consumers consumers = addClientsAndPulls(state);
+        Sends sends = addSends(state, consumers);
+        FrontEndFeature frontEnds = addFrontEndsAndPops(state, consumers, sends);
+        addOperations(state, consumers, frontEnds);
+    }
+
+    private State addState(AccessControl users) throws IOException {
+        features.add(new MemoryFeature(context.memory()));
+        var topicsFeature = features.add(new TopicsFeature(context, storage));
+        Topics topics = topicsFeature.table();
+        var retention = features.add(new RetentionFeature(context, storage, topics, threads.retention()));
+        var tier = features.add(new TierFeature(context, storage, retention, threads.tier()));
+        features.add(new UsageFeature(context, store, topics, retention.policy(), tier, threads.verifying()));
+        Groups groups =
+                features.add(new GroupsFeature(context, storage.state())).table();
+        var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));
+        var offsets = features.add(new OffsetsFeature(context, storage, topicsFeature, groups));
+        var delays = features.add(new DelaysFeature(context, storage, topics, threads.delaying()))
+                .messages();
+        Statistics stats =
+                features.add(new StatisticsFeature(context, topics, groups)).statistics();
+        return new State(topics, groups, rights, offsets, delays, stats);
+    }
+
+    private Consumers addClientsAndPulls(State state) throws IOException {
+        var nameServers = features.add(new RegistrationFeature(context, store, state.topics, access))
+                .nameServers();
+        var clients = features.add(new ClientsFeature(
+                context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
+        LongPolls polls = features.add(new QueuesFeature(context, store)).polls();
+        var pull = features.add(new PullFeature(
+                context,
+                store,
+                polls,
+                state.topics,
+                state.offsets.table(),
+                clients,
+                state.stats,
+                threads.reading(),
+                threads.filtering()));
+        Pulling pulls = pull.pulling();
+        features.add(new MembershipFeature(
+                context, clients, state.topics, state.groups, nameServers, pulls, pull.filters()));
+        features.add(new ProgressFeature(context, state.offsets, clients, pulls, state.stats));
+        return new Consumers(nameServers, clients, polls, pull);
+    }
+
+    private Sends addSends(State state, Consumers consumers) {
+        var timers = features.add(new TimersFeature(context, storage, state.topics, threads.lookups()));
+        var transactions = features.add(new TransactionsFeature(
+                context,
+                storage,
+                state.topics,
+                state.offsets.table(),
+                consumers.clients.registry(),
+                timers.timers(),
+                threads.lookups()));
+        features.add(
+                new DedupFeature(context, storage, state.topics, transactions, timers.timers(), threads.lookups()));
+        features.add(new PrioritiesFeature());
+        var send = features.add(new SendFeature(context, store, state.topics, consumers.clients, state.stats));
+        return new Sends(timers, transactions, send);
+    }
+
+    private FrontEndFeature addFrontEndsAndPops(State state, Consumers consumers, Sends sends) throws IOException {
+        var traces = new TraceWriter(store, context.config(), context.clock());
+        var frontEnds = features.add(new FrontEndFeature(
+                context,
+                state.topics,
+                state.groups,
+                consumers.clients.registry(),
+                consumers.nameServers,
+                access,
+                state.rights,
+                listening,
+                threads.metrics(),
+                traces));
+        var popThreads =
+                new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
+        var pops = features.add(new PopFeature(
+                context,
+                storage,
+                state.topics,
+                state.groups,
+                state.offsets.table(),
+                consumers.clients,
+                consumers.polls,
+                consumers.pull,
+                sends.send.retrying(),
+                state.stats,
+                frontEnds.cluster(),
+                popThreads));
+        var lite = features.add(new LiteFeature(
+                context,
+                storage,
+                state.topics,
+                state.groups,
+                new LiteFeature.Peers(consumers.clients.registry(), consumers.polls, pops, state.stats),
+                threads.lite(),
+                threads.reading()));
+        features.add(new TraceFeature(
+                context,
+                new Tracer.Sources(
+                        storage,
+                        state.topics,
+                        sends.timers.timers(),
+                        sends.transactions,
+                        state.delays,
+                        state.offsets.table(),
+                        consumers.clients.registry(),
+                        pops.service(),
+                        lite.progress(),
+                        consumers.pull.filters(),
+                        context.clock()),
+                traces));
+        return frontEnds;
+    }
+
+    private void addOperations(State state, Consumers consumers, FrontEndFeature frontEnds) throws IOException {
+        features.add(new AdministrationFeature(
+                context,
+                storage,
+                state.topics,
+                state.groups,
+                state.offsets.table(),
+                state.delays,
+                consumers.clients.registry(),
+                consumers.pull.pulling(),
+                state.stats,
+                consumers.nameServers,
+                access.rules()));
+        var tables = new ApacheMaster.Tables(
+                state.topics, state.groups, state.offsets.table().replicated(), state.delays);
+        var replication = features.add(new ReplicationFeature(
+                context,
+                storage,
+                tables,
+                state.offsets.table(),
+                consumers.nameServers,
+                () -> consumers.clients.registry().size() > 0,
+                access));
+        features.add(new QuotaFeature(context, storage, state.topics, state.groups, frontEnds));
+        features.add(new SettingsFeature(context, storage.state(), consumers.nameServers, replication));
+    }
+
+    private void afterPendingEvents(Runnable task) {
+        CompletableFuture<Void> unused = listening.thenAccept(started -> started.afterTurn(task));
+    }
+}

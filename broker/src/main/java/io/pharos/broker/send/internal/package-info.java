@@ -1,0 +1,5 @@
+/** What other features add to retries. */
+@NullMarked
+package io.pharos.broker.send.internal;
+
+import org.jspecify.annotations.NullMarked;
