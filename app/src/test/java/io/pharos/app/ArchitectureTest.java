@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * engines are found; the last test shows that a rule can fail.
  */
 class ArchitectureTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter()
+    static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/pharos/suite/"))
             .importPackages("io.pharos");
