@@ -42,6 +42,11 @@
       <artifactId>pharos-store</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>

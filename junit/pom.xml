@@ -18,6 +18,13 @@
     <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-broker</artifactId>
+      <exclusions>
+        <!-- A test's broker needs no bucket, and the AWS SDK has dozens of jars. -->
+        <exclusion>
+          <groupId>io.pharos</groupId>
+          <artifactId>pharos-s3</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>

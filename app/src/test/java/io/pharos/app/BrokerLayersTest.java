@@ -27,14 +27,17 @@ class BrokerLayersTest {
 
     private static final Pattern QUOTED = Pattern.compile("`(\\w+)`");
 
-    private static final List<JavaClass> CLASSES =
-            ArchitectureTest.CLASSES.stream().filter(BrokerLayersTest::isInBroker).toList();
+    private static final List<JavaClass> CLASSES = ArchitectureTest.CLASSES.stream()
+            .filter(BrokerLayersTest::isInBroker)
+            .toList();
 
     @Test
     void everySubjectIsInExactlyOneLayer() throws IOException {
         assertThat(layers().stream().flatMap(List::stream))
-                .containsExactlyInAnyOrderElementsOf(
-                        CLASSES.stream().map(BrokerLayersTest::subject).distinct().toList());
+                .containsExactlyInAnyOrderElementsOf(CLASSES.stream()
+                        .map(BrokerLayersTest::subject)
+                        .distinct()
+                        .toList());
     }
 
     @Test
@@ -76,7 +79,9 @@ class BrokerLayersTest {
             if (!cells[1].isBlank()) {
                 layers.add(new ArrayList<>());
             }
-            QUOTED.matcher(cells[2]).results().forEach(name -> layers.get(layers.size() - 1).add(name.group(1)));
+            QUOTED.matcher(cells[2])
+                    .results()
+                    .forEach(name -> layers.get(layers.size() - 1).add(name.group(1)));
         }
         layers.add(List.of(ASSEMBLY));
         return layers;
@@ -86,14 +91,16 @@ class BrokerLayersTest {
         return CLASSES.stream()
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(dependency -> isInBroker(dependency.getTargetClass()))
-                .filter(dependency -> level(layers, dependency.getTargetClass()) > level(layers, dependency.getOriginClass()))
+                .filter(dependency ->
+                        level(layers, dependency.getTargetClass()) > level(layers, dependency.getOriginClass()))
                 .map(Dependency::getDescription)
                 .toList();
     }
 
     private static int level(List<List<String>> layers, JavaClass type) {
         String subject = subject(type);
-        return (int) layers.stream().takeWhile(layer -> !layer.contains(subject)).count();
+        return (int)
+                layers.stream().takeWhile(layer -> !layer.contains(subject)).count();
     }
 
     private static boolean isInBroker(JavaClass type) {
@@ -102,6 +109,8 @@ class BrokerLayersTest {
 
     private static String subject(JavaClass type) {
         String name = type.getPackageName();
-        return name.equals(BROKER) ? ASSEMBLY : name.substring(BROKER.length() + 1).split("\\.", -1)[0];
+        return name.equals(BROKER)
+                ? ASSEMBLY
+                : name.substring(BROKER.length() + 1).split("\\.", -1)[0];
     }
 }

@@ -28,6 +28,12 @@ class PharosExtensionTest {
             new PharosExtension().withTopic("retried").withSetting("maxMessageSize", "2000");
 
     @Test
+    void doesNotBringTheAwsSdk() {
+        assertThatThrownBy(() -> Class.forName("software.amazon.awssdk.services.s3.S3Client"))
+                .isInstanceOf(ClassNotFoundException.class);
+    }
+
+    @Test
     void advanceFiresARetry(PharosClient client) throws InterruptedException {
         BlockingQueue<Integer> attempts = new LinkedBlockingQueue<>();
         var unused = client.consumer("workers")

@@ -17,7 +17,17 @@ import java.util.stream.Stream;
 public final class OutsideProject implements AutoCloseable {
     private static final String VERSION = "0.1.0-SNAPSHOT";
     private static final List<String> MODULES = List.of(
-            "base", "protocol", "remoting", "store", "server", "controller", "nameserver", "broker", "client", "junit");
+            "base",
+            "protocol",
+            "remoting",
+            "store",
+            "server",
+            "controller",
+            "nameserver",
+            "broker-core",
+            "broker",
+            "client",
+            "junit");
     private static final Path REPOSITORY =
             Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
 
