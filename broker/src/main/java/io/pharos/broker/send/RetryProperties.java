@@ -2,7 +2,7 @@ package io.pharos.broker.send;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.send.internal.RetryCounter;
 import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.broker.topic.Topics;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;

@@ -85,7 +85,7 @@ public final class Topics {
      * @param after null if the topic was deleted
      */
     public record Change(
-            @Nullable TopicConfig before, @Nullable TopicConfig after) {}
+            @Nullable TopicConfig before, @Nullable TopicConfig after) implements TopicCheck.Change {}
 
     /**
      * Loads the table and adds the system topics.
@@ -389,7 +389,8 @@ public final class Topics {
      */
     @Deprecated
     public void checkChangesBy(Consumer<List<Change>> check) {
-        checks.add((TopicCheck) check::accept);
+        checks.add((TopicCheck)
+                changes -> check.accept(changes.stream().map(Change.class::cast).toList()));
     }
 
     /** The points at which features add checks and attributes. Not part of the public API. */

@@ -1,6 +1,6 @@
 package io.pharos.broker.dedup.internal;
 
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.MessageProperties;

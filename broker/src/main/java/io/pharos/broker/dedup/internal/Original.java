@@ -1,7 +1,7 @@
 package io.pharos.broker.dedup.internal;
 
 import io.pharos.broker.message.internal.TimerFormat;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.Appended;

@@ -2,7 +2,6 @@ package io.pharos.broker.retention.internal;
 
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.state.internal.ChangeLog;
-import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.TopicCheck;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -29,10 +28,10 @@ public final class RetentionChanges implements TopicCheck {
     }
 
     @Override
-    public void check(List<Topics.Change> changes) {
+    public void check(List<? extends TopicCheck.Change> changes) {
         Map<String, Long> changed = new TreeMap<>();
         long growth = 0;
-        for (Topics.Change change : changes) {
+        for (TopicCheck.Change change : changes) {
             TopicConfig after = change.after();
             long hours = ReserveTime.hoursOf(after);
             if (after != null && hours != ReserveTime.hoursOf(change.before())) {

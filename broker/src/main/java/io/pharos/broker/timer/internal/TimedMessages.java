@@ -3,7 +3,7 @@ package io.pharos.broker.timer.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.message.internal.TimerFormat;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;

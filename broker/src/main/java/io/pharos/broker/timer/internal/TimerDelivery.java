@@ -4,7 +4,7 @@ import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.schedule.internal.ScheduledWork;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateWriter;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;

@@ -6,7 +6,7 @@ import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.UnknownStateException;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.MessageProperties;

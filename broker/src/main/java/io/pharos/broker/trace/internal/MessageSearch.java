@@ -3,7 +3,7 @@ package io.pharos.broker.trace.internal;
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.storage.internal.StoredMessages;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;

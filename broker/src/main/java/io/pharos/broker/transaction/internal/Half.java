@@ -1,6 +1,6 @@
 package io.pharos.broker.transaction.internal;
 
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.MessageProperties;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

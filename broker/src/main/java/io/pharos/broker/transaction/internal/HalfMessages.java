@@ -3,7 +3,7 @@ package io.pharos.broker.transaction.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.message.internal.TransactionFormat;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.DelayLevels;

@@ -3,7 +3,7 @@ package io.pharos.broker.transaction.internal;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.UnknownStateException;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;

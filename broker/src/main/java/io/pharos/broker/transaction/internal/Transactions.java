@@ -4,7 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.StateWriter;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.frame.Quoted;

@@ -8,7 +8,7 @@ import io.pharos.broker.FullDisk;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.broker.pull.PullSettings;
 import io.pharos.broker.state.internal.StateLog;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.remoting.LogLimiter;

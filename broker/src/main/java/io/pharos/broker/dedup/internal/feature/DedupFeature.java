@@ -120,9 +120,9 @@ public final class DedupFeature implements Feature, MasterService {
     }
 
     /** An older replica would store duplicates once it is the master. */
-    private void requireLevel(List<Topics.Change> changes) {
+    private void requireLevel(List<? extends TopicCheck.Change> changes) {
         if (changes.stream()
-                .map(Topics.Change::after)
+                .map(TopicCheck.Change::after)
                 .anyMatch(topic -> topic != null && Deduplication.windowOf(topic) > 0)) {
             try {
                 storage.state().requireLevel(ids);

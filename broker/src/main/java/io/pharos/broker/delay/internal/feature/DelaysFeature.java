@@ -17,7 +17,7 @@ import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
 import io.pharos.broker.topic.Topics;
-import io.pharos.broker.topic.internal.Parking;
+import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;

@@ -206,8 +206,10 @@ public final class LiteFeature implements Feature, LiteRules {
     }
 
     /** An older replica would store the messages outside their lite topics once it is the master. */
-    private void requireLevel(List<Topics.Change> changes) {
-        if (changes.stream().map(Topics.Change::after).anyMatch(topic -> topic != null && LiteTopics.isParent(topic))) {
+    private void requireLevel(List<? extends TopicCheck.Change> changes) {
+        if (changes.stream()
+                .map(TopicCheck.Change::after)
+                .anyMatch(topic -> topic != null && LiteTopics.isParent(topic))) {
             try {
                 storage.state().requireLevel(service.component());
             } catch (StoreRefused refused) {

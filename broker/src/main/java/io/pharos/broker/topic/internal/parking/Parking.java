@@ -1,4 +1,4 @@
-package io.pharos.broker.topic.internal;
+package io.pharos.broker.topic.internal.parking;
 
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
