@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.PharosAdmin;
+import io.pharos.admin.TopicDescription;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ClusterAdmin;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
@@ -59,6 +61,7 @@ abstract class ApacheBrokerCases {
     private final Lab lab = new Lab(getClass(), "-Drocketmq.client.rebalance.waitInterval=1000");
     private final Receiver consumers;
     private final AdminClient client;
+    private final PharosAdmin admin;
     final BrokerClient broker;
 
     ApacheBrokerCases(Broker.Kind kind, Release release) {
@@ -72,6 +75,7 @@ abstract class ApacheBrokerCases {
         consumers = lab.receiver(release, nameServer.address());
         process.awaitRegistered(nameServer);
         client = Fixtures.client(nameServer);
+        admin = PharosAdmin.connect(nameServer.address());
         broker = new Discovery(client).broker("apache");
     }
 
@@ -82,6 +86,7 @@ abstract class ApacheBrokerCases {
 
     @AfterAll
     void close() {
+        admin.close();
         client.close();
         lab.close();
     }
@@ -124,6 +129,25 @@ abstract class ApacheBrokerCases {
         succeeds(groups.delete(null, "readers"));
         succeeds(new TopicAdmin(client).delete(null, topic));
         assertThat(broker.topics()).doesNotContainKeys(topic, "%DLQ%readers");
+    }
+
+    @Test
+    void publicApiManagesTopicsGroupsAndOffsets() {
+        String topic = topic("api");
+        admin.groups().create("billing", 3, Map.of());
+        send(broker, topic, "first", Map.of());
+        await().untilAsserted(() -> assertThat(admin.topics().describe(topic).queues())
+                .contains(new TopicDescription.Queue("apache", 0, 0, 1)));
+
+        admin.groups().resetOffsets("billing", topic, Instant.EPOCH);
+        assertThat(admin.groups().describe("billing").lag()).hasValue(1);
+        admin.groups().skipToEnd("billing", topic);
+        assertThat(admin.groups().describe("billing").lag()).hasValue(0);
+
+        admin.groups().delete("billing");
+        admin.topics().delete(topic);
+        assertThat(admin.groups().list()).doesNotContain("billing");
+        assertThat(broker.topics()).doesNotContainKey(topic);
     }
 
     @Test
