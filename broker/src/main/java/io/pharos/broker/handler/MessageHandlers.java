@@ -2,7 +2,8 @@ package io.pharos.broker.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
-import io.pharos.broker.storage.internal.StoredMessages;
+import io.pharos.broker.storage.internal.MessageLookup;
+import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.frame.Command;
@@ -16,7 +17,6 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.store.KeyMatches;
 import io.pharos.store.KeyQuery;
 import io.pharos.store.MessageStore;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class MessageHandlers {
     /** The maximum results of a query by unique key: Apache RocketMQ's {@code defaultQueryMaxNum}. */
     private static final int MAX_UNIQUE_KEY_RESULTS = 32;
 
-    private final MessageStore store;
+    private final MessageLookup lookup;
     private final IntSupplier maxMessages;
 
     /**
@@ -43,7 +43,7 @@ public final class MessageHandlers {
 
     /** Creates the handlers with a limit that can change at run time. */
     public MessageHandlers(MessageStore store, IntSupplier maxMessages) {
-        this.store = store;
+        lookup = new MessageLookup(store);
         this.maxMessages = maxMessages;
     }
 
@@ -67,16 +67,17 @@ public final class MessageHandlers {
     }
 
     private Reply byKey(QueryMessage request) {
-        KeyMatches matches = store.find(new KeyQuery(
+        KeyQuery query = new KeyQuery(
                 request.topic(),
                 request.key(),
                 QueryMessage.TAG.equals(request.indexType()),
                 Math.min(maxMessages.getAsInt(), request.unique() ? MAX_UNIQUE_KEY_RESULTS : request.maxNum()),
                 request.beginTimestamp(),
-                request.endTimestamp()));
+                request.endTimestamp());
+        MessageLookup.Matches found = lookup.find(query, Scope.UNEXPIRED);
+        KeyMatches matches = found.unfiltered();
         ExtFields fields = fieldsOf(matches);
-        List<MessageRecord> messages =
-                matches.messages().stream().filter(this::isRetained).toList();
+        List<MessageRecord> messages = found.messages();
         if (messages.isEmpty()) {
             // Known clients show this text.
             return new Reply(
@@ -101,15 +102,6 @@ public final class MessageHandlers {
         return fields.build();
     }
 
-    /** A message that its topic's retention has expired stays in the commit log until its segment is deleted. */
-    private boolean isRetained(MessageRecord message) {
-        try {
-            return message.queueOffset() >= store.minOffset(message.topic(), message.queueId());
-        } catch (IOException unreadableQueue) {
-            return true;
-        }
-    }
-
     private static byte[] joined(List<MessageRecord> messages) {
         ByteBuffer all = ByteBuffer.allocate(
                 messages.stream().mapToInt(MessageRecord::size).sum());
@@ -118,8 +110,7 @@ public final class MessageHandlers {
     }
 
     private Reply byOffset(ViewMessageById request) {
-        MessageRecord message = StoredMessages.at(store, request.offset())
-                .filter(this::isRetained)
+        MessageRecord message = lookup.at(request.offset(), Scope.UNEXPIRED)
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + request.offset()));
         return Reply.ok(joined(List.of(message)));

@@ -5,7 +5,8 @@ import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.broker.group.Groups;
-import io.pharos.broker.storage.internal.StoredMessages;
+import io.pharos.broker.storage.internal.MessageLookup;
+import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.ConsumeMessageDirectly;
@@ -47,7 +48,7 @@ public final class RelayHandlers {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     private final Clients clients;
-    private final MessageStore store;
+    private final MessageLookup lookup;
     private final Topics topics;
     private final Groups groups;
     private final BrokerIdentity identity;
@@ -55,7 +56,7 @@ public final class RelayHandlers {
     /** Creates the handlers. */
     public RelayHandlers(Clients clients, MessageStore store, Topics topics, Groups groups, BrokerIdentity identity) {
         this.clients = clients;
-        this.store = store;
+        lookup = new MessageLookup(store);
         this.topics = topics;
         this.groups = groups;
         this.identity = identity;
@@ -125,7 +126,7 @@ public final class RelayHandlers {
                     "msgId[" + Quoted.bounded(id)
                             + "] refused: the offset message id is wanted, of 32 or 56 hexadecimal " + "characters");
         }
-        return StoredMessages.at(store, parsed.physicalOffset())
+        return lookup.at(parsed.physicalOffset(), Scope.UNEXPIRED)
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.QUERY_NOT_FOUND,
                         "msgId[" + id + "] not found: no message begins at offset " + parsed.physicalOffset()

@@ -3,7 +3,8 @@ package io.pharos.broker.send;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.send.internal.RetryCounter;
-import io.pharos.broker.storage.internal.StoredMessages;
+import io.pharos.broker.storage.internal.MessageLookup;
+import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.PopReceipt;
@@ -42,6 +43,7 @@ public final class Retrying {
     private static final int FIRST_LEVEL = 3;
 
     private final MessageStore store;
+    private final MessageLookup lookup;
     private final Topics topics;
     private final RetryGroups groups;
     private final Writability writability;
@@ -64,6 +66,7 @@ public final class Retrying {
             SendObserver observer,
             HostShares newTopics) {
         this.store = store;
+        lookup = new MessageLookup(store);
         this.topics = topics;
         this.groups = groups;
         this.writability = writability;
@@ -131,9 +134,9 @@ public final class Retrying {
      * @param creating creates the target topic if it does not exist
      */
     public CompletionStage<Reply> sendBack(SendBack request, String host, Executor creating) {
-
         RetryGroups.Retry retry = groups.of(request.group());
-        MessageRecord record = StoredMessages.at(store, request.physicalOffset())
+        // The message may have expired since its delivery, and must still get its retries.
+        MessageRecord record = lookup.at(request.physicalOffset(), Scope.INCLUDING_EXPIRED)
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.SYSTEM_ERROR,
                         "look message by offset failed, " + request.physicalOffset()

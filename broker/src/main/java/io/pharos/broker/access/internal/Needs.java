@@ -2,10 +2,9 @@ package io.pharos.broker.access.internal;
 
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
-import io.pharos.broker.storage.internal.StoredMessages;
+import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclResource;
-import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -45,12 +44,6 @@ final class Needs {
         return needs;
     }
 
-    /** The topic to which a stored message belongs; all topics if it waits in a system topic and names none. */
-    static Resource topicOf(MessageRecord record) {
-        String topic = StoredMessages.topicOf(record);
-        return Resource.topic(StoredMessages.holdsOtherTopics(topic) ? null : topic);
-    }
-
     private void addTopic(List<Need> needs, String topic, Set<AclAction> actions, List<Resource> all) {
         if (!topic.startsWith(Names.RETRY)) {
             needs.add(ofTopic(topic, actions));
@@ -70,7 +63,7 @@ final class Needs {
     private static Need ofTopic(String topic, Set<AclAction> actions) {
         boolean readsAll = actions.contains(AclAction.SUB)
                 && !actions.contains(AclAction.PUB)
-                && StoredMessages.holdsOtherTopics(topic);
+                && MessageLookup.holdsOtherTopics(topic);
         return new Need(named(AclResource.Type.TOPIC, readsAll ? Resource.ALL : topic), actions);
     }
 

@@ -8,7 +8,8 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Authorization;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
-import io.pharos.broker.storage.internal.StoredMessages;
+import io.pharos.broker.storage.internal.MessageLookup;
+import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
@@ -51,6 +52,7 @@ public final class RequestChecks {
 
     private final AccessControl access;
     private final MessageStore store;
+    private final MessageLookup messages;
     private final Executor lookups;
     private final Set<Integer> unauthenticated;
     private final Set<Integer> unauthorized;
@@ -59,6 +61,7 @@ public final class RequestChecks {
     public RequestChecks(AccessControl access, Settings config, MessageStore store, Executor lookups) {
         this.access = access;
         this.store = store;
+        messages = new MessageLookup(store);
         this.lookups = lookups;
         unauthenticated = AccessKeys.codes(config, AccessKeys.UNAUTHENTICATED);
         unauthorized = AccessKeys.codes(config, AccessKeys.UNAUTHORIZED);
@@ -209,16 +212,19 @@ public final class RequestChecks {
                     : CompletableFuture.supplyAsync(checked, lookups).thenCompose(Function.identity());
         }
 
-        /** A missing record is refused here, because one could be appended before the handler reads it. */
+        /**
+         * A missing record is refused here, because one could be appended before the handler reads it. An expired one is
+         * checked too, because some handlers accept it.
+         */
         private void checkRecord(long offset, List<Resource> named, Exchange exchange) {
-            Optional<MessageRecord> record = StoredMessages.at(store, offset);
+            Optional<MessageRecord> record = messages.at(offset, Scope.INCLUDING_EXPIRED);
             if (record.isEmpty() && !access.isReportOnly()) {
                 throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + offset);
             }
             record.ifPresent(found -> access.require(
                     exchange,
                     descriptor.plane(),
-                    needsOf(Stream.concat(named.stream(), Stream.of(Needs.topicOf(found)))
+                    needsOf(Stream.concat(named.stream(), Stream.of(MessageLookup.resourceOf(found)))
                             .toList())));
         }
     }

@@ -2,7 +2,8 @@ package io.pharos.broker.trace.internal;
 
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
-import io.pharos.broker.storage.internal.StoredMessages;
+import io.pharos.broker.storage.internal.MessageLookup;
+import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.message.DelayLevels;
@@ -10,7 +11,6 @@ import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
-import io.pharos.store.KeyMatches;
 import io.pharos.store.KeyQuery;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
@@ -24,7 +24,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the records of one topic's messages for one request, wherever they wait. Reads from the disk. Not thread-safe. */
+/**
+ * Finds the records of one topic's messages for one request, wherever they wait. Reads from the disk. Not thread-safe.
+ *
+ * <p>It includes expired records. Without them, a timeline would report a commit whose record has expired as a rollback.
+ */
 final class MessageSearch {
     private static final int MAX_RECORDS = 256;
     private static final int MAX_SCANNED_TIMERS = 100_000;
@@ -38,12 +42,14 @@ final class MessageSearch {
 
     private final Tracer.Sources sources;
     private final MessageStore store;
+    private final MessageLookup lookup;
     private final String topic;
     private boolean isIncomplete;
 
     MessageSearch(Tracer.Sources sources, String topic) {
         this.sources = sources;
         store = sources.storage().store();
+        lookup = new MessageLookup(store);
         this.topic = topic;
     }
 
@@ -82,16 +88,14 @@ final class MessageSearch {
         } catch (IllegalArgumentException uniqueKey) {
             return null;
         }
-        return StoredMessages.at(store, offset)
+        return lookup.at(offset, Scope.INCLUDING_EXPIRED)
                 .filter(record -> belongs(record) && matches(record, id, true))
                 .orElse(null);
     }
 
     private boolean belongs(MessageRecord record) {
         String stored = record.topic();
-        return record.physicalOffset() >= store.begun(topic)
-                && topic.equals(
-                        WAITING_TOPICS.contains(stored) ? property(record, MessageProperties.REAL_TOPIC) : stored);
+        return topic.equals(WAITING_TOPICS.contains(stored) ? property(record, MessageProperties.REAL_TOPIC) : stored);
     }
 
     /** The records in the topic's queues. */
@@ -142,13 +146,19 @@ final class MessageSearch {
     }
 
     private Stream<MessageRecord> find(String storedTopic, String key) {
-        KeyMatches matches = store.find(KeyQuery.of(storedTopic, key, MAX_RECORDS));
-        List<MessageRecord> found = matches.messages();
+        MessageLookup.Matches matches =
+                lookup.find(KeyQuery.of(storedTopic, key, MAX_RECORDS), Scope.INCLUDING_EXPIRED);
+        List<MessageRecord> found = matches.unfiltered().messages();
         // The store ends a search before it exceeds its limit in bytes.
-        isIncomplete |= !matches.isComplete()
+        isIncomplete |= !matches.unfiltered().isComplete()
                 || found.size() == MAX_RECORDS
                 || found.stream().mapToLong(MessageRecord::size).sum() > MAX_BYTES / 2;
-        return found.stream();
+        return matches.messages().stream();
+    }
+
+    /** Whether a record is too old to start a trace. A waiting message does not expire, although its record may. */
+    boolean isExpired(MessageRecord record) {
+        return lookup.isExpired(record) && !isWaiting(record);
     }
 
     /** Whether a parked record is still waiting. */

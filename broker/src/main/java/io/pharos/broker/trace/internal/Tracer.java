@@ -96,11 +96,11 @@ public final class Tracer {
         return new TraceEvent("", TraceEvent.Kind.UNKNOWN, TraceEvent.NOW, "", text);
     }
 
-    /** In the order of the log. */
+    /** The unexpired records, in the order of the log. */
     private static List<MessageRecord> find(MessageSearch search, String key, boolean isId, boolean withQueued) {
         MessageRecord named = isId ? search.atOffsetId(key) : null;
         if (named != null) {
-            return List.of(named);
+            return search.isExpired(named) ? List.of() : List.of(named);
         }
         List<MessageRecord> found = new ArrayList<>(search.parked(key, isId));
         List<MessageRecord> queued = search.queued(key, isId);
@@ -113,6 +113,7 @@ public final class Tracer {
                     .forEach(found::add);
         }
         found.addAll(withQueued ? queued : List.of());
+        found.removeIf(search::isExpired);
         found.sort(Comparator.comparingLong(MessageRecord::physicalOffset));
         return found;
     }

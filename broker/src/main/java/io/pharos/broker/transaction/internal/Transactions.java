@@ -4,6 +4,8 @@ import io.pharos.base.Clock;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.storage.internal.MessageLookup;
+import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.extension.ListTransactions;
@@ -484,7 +486,8 @@ public final class Transactions {
     /** Reopens a discarded transaction. Reads from the disk. */
     public CompletionStage<Appended> resume(long physicalOffset) {
         StoreResponses.checkMaster(store);
-        MessageRecord record = store.recordAt(physicalOffset)
+        MessageRecord record = new MessageLookup(store)
+                .at(physicalOffset, Scope.INCLUDING_EXPIRED)
                 .filter(found -> found.topic().equals(TransactionFormat.DISCARD_TOPIC))
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.SYSTEM_ERROR, "the id names no message of " + TransactionFormat.DISCARD_TOPIC));
