@@ -97,15 +97,14 @@ final class BrokerFeatures {
 
     private State addState(AccessControl users) throws IOException {
         features.add(new MemoryFeature(context.memory()));
-        var topicsFeature = features.add(new TopicsFeature(context, storage));
-        Topics topics = topicsFeature.table();
+        Topics topics = features.add(new TopicsFeature(context, storage)).table();
         var retention = features.add(new RetentionFeature(context, storage, topics, threads.retention()));
         var tier = features.add(new TierFeature(context, storage, retention, threads.tier()));
         features.add(new UsageFeature(context, store, topics, retention.policy(), tier, threads.verifying()));
+        var rights = features.add(new AccessFeature(context, storage, users, access, threads.lookups()));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
-        var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));
-        var offsets = features.add(new OffsetsFeature(context, storage, topicsFeature, groups));
+        var offsets = features.add(new OffsetsFeature(context, storage, topics, groups));
         var delays = features.add(new DelaysFeature(context, storage, topics, threads.delaying()))
                 .messages();
         Statistics stats =

@@ -23,7 +23,6 @@ import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,16 +42,17 @@ public final class GroupFixture implements AutoCloseable {
     private final MasterLog log;
 
     public GroupFixture(Path folder, boolean autoCreate) throws IOException {
-        groups = Groups.open(
-                folder.resolve("subscriptionGroup.json"), autoCreate, FileOps.system(), clock, TableQuota.UNLIMITED);
-        topics = Topics.open(
-                folder.resolve("topics.json"),
-                new TopicSettings("c", "b", false, 8, true, true, "", 18),
-                FileOps.system(),
-                clock,
-                TableQuota.UNLIMITED);
         log = new MasterLog(folder.resolve("tables"), clock).withSegmentBytes(16 << 20);
-        log.start(() -> List.of(log.attach(topics), log.attach(groups)));
+        record Opened(Topics topics, Groups groups) {}
+        Opened opened = log.start(() -> new Opened(
+                log.openTopics(
+                        folder.resolve("topics.json"),
+                        new TopicSettings("c", "b", false, 8, true, true, "", 18),
+                        FileOps.system(),
+                        TableQuota.UNLIMITED),
+                log.openGroups(folder.resolve("subscriptionGroup.json"), autoCreate, FileOps.system())));
+        topics = opened.topics;
+        groups = opened.groups;
         clients = new Clients(
                 ClientSettings.DEFAULT,
                 clock,

@@ -4,10 +4,14 @@ import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.QueueBounds;
 import io.pharos.broker.role.internal.Role;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.table.internal.TableQuota;
+import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.message.Host;
 import io.pharos.store.ArrivalListener;
@@ -70,18 +74,22 @@ public final class MasterLog implements AutoCloseable {
         return opened;
     }
 
-    public Topics attach(Topics topics) {
-        topics.logTo(state, (topic, offset) -> {});
+    public Topics openTopics(Path file, TopicSettings settings, FileOps files, TableQuota quota) throws IOException {
+        Topics topics = Topics.open(file, settings, files, clock, quota, state, (topic, offset) -> {});
+        state.register(topics.component());
         return topics;
     }
 
-    public Groups attach(Groups groups) {
-        groups.logTo(state);
+    public Groups openGroups(Path file, boolean autoCreate, FileOps files) throws IOException {
+        Groups groups = Groups.open(file, autoCreate, files, clock, TableQuota.UNLIMITED, state);
+        state.register(groups.component());
         return groups;
     }
 
-    public Offsets attach(Offsets offsets) {
-        offsets.logTo(state, role);
+    public Offsets openOffsets(Path file, FileOps files, QueueBounds bounds, long maxOffsets) throws IOException {
+        Offsets offsets = Offsets.open(file, files, bounds, clock, maxOffsets, MemoryAccount.unlimited(), state);
+        state.register(offsets.replicated());
+        role.register(offsets.replicated());
         return offsets;
     }
 

@@ -130,15 +130,13 @@ public final class MessagingFixture
     }
 
     public MessagingFixture(Path folder, PullSettings settings, boolean syncFlush) throws IOException {
-        topics = Topics.open(
+        // On the default file system, so that a simulated disk fault affects only messages.
+        log = new MasterLog(Path.of(folder.toString(), "tables"), clock);
+        topics = log.start(() -> log.openTopics(
                 folder.resolve("topics.json"),
                 new TopicSettings("cluster", "b", true, 8, true, true, "", 18),
                 FileOps.system(),
-                clock,
-                TableQuota.UNLIMITED);
-        // On the default file system, so that a simulated disk fault affects only messages.
-        log = new MasterLog(Path.of(folder.toString(), "tables"), clock);
-        log.start(() -> log.attach(topics));
+                TableQuota.UNLIMITED));
         topics.put(new TopicConfig("T", 4, 4, 6, 0, false, "SINGLE_TAG", Map.of()));
         Pulling[] woken = new Pulling[1];
         store = MessageStore.open(

@@ -2,6 +2,8 @@ package io.pharos.broker;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.access.internal.KnownGroups;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopReport;
@@ -45,8 +47,9 @@ final class StoredFeatures {
         assembly = new Assembly(
                 config, storage, Broker.access(config.get(), never, clock).rules(), threads, arrivals);
         topics = assembly.add(new TopicsFeature(context, storage));
+        assembly.extensionPoint(new ExtensionPoint<>(KnownGroups.class));
         groups = assembly.add(new GroupsFeature(context, storage.state()));
-        offsets = assembly.add(new OffsetsFeature(context, storage, topics, groups.table()));
+        offsets = assembly.add(new OffsetsFeature(context, storage, topics.table(), groups.table()));
         assembly.recover(context.logLimiter());
         storage.state().lead();
         storage.becomeMaster();

@@ -4,7 +4,6 @@ import io.pharos.base.Clock;
 import io.pharos.broker.client.internal.LockOwners;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.role.internal.MasterService;
-import io.pharos.broker.role.internal.Role;
 import io.pharos.protocol.broker.LockQueues;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.frame.Quoted;
@@ -50,7 +49,7 @@ public final class QueueLocks {
     private final Map<Long, Map<String, Integer>> byConnection = new HashMap<>();
 
     private final HostTotals hosts = new HostTotals(MAX_LOCKS_PER_HOST, MAX_LOCKS);
-    private volatile MemoryAccount memory = MemoryAccount.unlimited();
+    private final MemoryAccount memory;
 
     /** Groups that may have orphaned locks. */
     private final Set<String> orphanGroups = new HashSet<>();
@@ -75,6 +74,16 @@ public final class QueueLocks {
      * @param releaseOnDisconnect whether their locks end at once, at the risk of two consumers on one queue
      */
     public QueueLocks(Clock clock, Function<String, @Nullable TopicConfig> topics, boolean releaseOnDisconnect) {
+        this(clock, topics, releaseOnDisconnect, MemoryAccount.unlimited());
+    }
+
+    /** Creates an empty lock table within a broker's memory budget. Not part of the public API. */
+    public QueueLocks(
+            Clock clock,
+            Function<String, @Nullable TopicConfig> topics,
+            boolean releaseOnDisconnect,
+            MemoryAccount account) {
+        memory = account.countBy(hosts::total);
         this.releaseOnDisconnect = releaseOnDisconnect;
         this.clock = clock;
         this.topics = topics;
@@ -125,9 +134,9 @@ public final class QueueLocks {
         return granted;
     }
 
-    /** Keeps the locks over a change of the master. */
-    public void logTo(LockOwners owners, Role role) {
-        role.register(new MasterService() {
+    /** The service that keeps the locks over a change of the master. Not part of the public API. */
+    public MasterService masterService(LockOwners owners) {
+        return new MasterService() {
             @Override
             public void start() {
                 lead(owners);
@@ -138,7 +147,7 @@ public final class QueueLocks {
                 follow();
                 owners.discardUnlogged();
             }
-        });
+        };
     }
 
     /** The previous master's locks last as those of a lost consumer do, until their owners renew them. */
@@ -309,10 +318,5 @@ public final class QueueLocks {
         if (locks.isEmpty()) {
             groups.remove(group);
         }
-    }
-
-    /** Makes the locks part of a broker's memory budget. Not part of the public API. */
-    public void limitBy(MemoryAccount account) {
-        memory = account.countBy(hosts::total);
     }
 }

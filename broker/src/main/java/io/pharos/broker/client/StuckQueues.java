@@ -41,7 +41,7 @@ public final class StuckQueues {
 
     private final Clients clients;
     private final int maxQueues;
-    private volatile MemoryAccount memory = MemoryAccount.unlimited();
+    private final MemoryAccount memory;
     private final Duration after;
     private final boolean isReporting;
     private final Rules rules;
@@ -63,6 +63,13 @@ public final class StuckQueues {
      * @param after the time without a pull after which a queue is stuck; longer than a long poll, or zero for never
      */
     public StuckQueues(Clients clients, int maxQueues, Duration after, Rules rules, Clock clock) {
+        this(clients, maxQueues, after, rules, clock, MemoryAccount.unlimited());
+    }
+
+    /** Creates the tracker within a broker's memory budget. Not part of the public API. */
+    public StuckQueues(
+            Clients clients, int maxQueues, Duration after, Rules rules, Clock clock, MemoryAccount account) {
+        memory = account.countBy(queues::size);
         this.clients = clients;
         this.maxQueues = maxQueues;
         this.after = after.isZero() ? DEFAULT_RETENTION : after;
@@ -331,10 +338,5 @@ public final class StuckQueues {
                 .limit(MAX_FINDINGS)
                 .map(Stuck::sentence)
                 .toList();
-    }
-
-    /** Makes the tracker part of a broker's memory budget. Not part of the public API. */
-    public void limitBy(MemoryAccount account) {
-        memory = account.countBy(queues::size);
     }
 }

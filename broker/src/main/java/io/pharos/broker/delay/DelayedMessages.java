@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.schedule.internal.WorkLoop;
+import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.broker.DelayOffsets;
 import io.pharos.protocol.frame.RequestFailed;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers delayed messages to their topics when they are due. Thread-safe.
  *
- * <p>In a broker, progress is part of the commit log ({@link #logTo}), so each message is delivered once. Without a state
+ * <p>In a broker, progress is part of the commit log ({@link #load}), so each message is delivered once. Without a state
  * log ({@link #start}), progress is saved every second, and a crash may repeat deliveries.
  */
 public final class DelayedMessages implements ArrivalListener {
@@ -54,7 +55,9 @@ public final class DelayedMessages implements ArrivalListener {
     private final LogLimiter logLimiter;
     private final List<DelayLevel> queues = new ArrayList<>();
     private volatile List<WorkLoop.Handle> handles = List.of();
-    private volatile @Nullable DelayState state;
+
+    /** Null without a state log. */
+    private final @Nullable DelayState state;
 
     /** The offsets of all levels when the log ended at {@link #seenEnd}. */
     private Map<Integer, Long> seen = Map.of();
@@ -67,7 +70,8 @@ public final class DelayedMessages implements ArrivalListener {
             DelayProgress progress,
             ToIntFunction<String> writeQueues,
             Clock clock,
-            Scheduler scheduler) {
+            Scheduler scheduler,
+            @Nullable StateLog log) {
         this.store = store;
         this.progress = progress;
         this.writeQueues = writeQueues;
@@ -79,7 +83,16 @@ public final class DelayedMessages implements ArrivalListener {
         for (int level = 1; level <= count; level++) {
             queues.add(new DelayLevel(store, level, levels.delay(Math.min(level, levels.count())), progress.of(level)));
         }
+        state = log == null ? null : new DelayState(queues, progress, log);
     }
+
+    /**
+     * The parts of a broker that make each delivery happen once. Not part of the public API.
+     *
+     * @param log keeps the progress
+     * @param loop delivers while the broker is the master
+     */
+    public record Replication(StateLog log, WorkLoop loop) {}
 
     /**
      * Loads the delivery progress. Nothing is delivered before {@link #start}.
@@ -97,7 +110,8 @@ public final class DelayedMessages implements ArrivalListener {
             Clock clock,
             Scheduler scheduler)
             throws IOException {
-        DelayedMessages delayed = load(store, levels, file, writeQueues, clock, scheduler);
+        DelayedMessages delayed = new DelayedMessages(
+                store, levels, DelayProgress.open(file, FileOps.system(), clock), writeQueues, clock, scheduler, null);
         // A slave's progress may be ahead of the log that it is still fetching.
         if (store.fenced().isEmpty()) {
             delayed.settle();
@@ -105,17 +119,30 @@ public final class DelayedMessages implements ArrivalListener {
         return delayed;
     }
 
-    /** As {@link #open}, for a caller that calls {@link #settle} once all queues have their ends. Not part of the public API. */
+    /**
+     * As {@link #open}, with the progress in a state log and without the need for {@link #start}. The caller calls {@link
+     * #settle} once all queues have their ends. Not part of the public API.
+     */
     public static DelayedMessages load(
             MessageStore store,
             DelayLevels levels,
             Path file,
             ToIntFunction<String> writeQueues,
             Clock clock,
-            Scheduler scheduler)
+            Scheduler scheduler,
+            Replication replication)
             throws IOException {
-        return new DelayedMessages(
-                store, levels, DelayProgress.open(file, FileOps.system(), clock), writeQueues, clock, scheduler);
+        DelayedMessages delayed = new DelayedMessages(
+                store,
+                levels,
+                DelayProgress.open(file, FileOps.system(), clock),
+                writeQueues,
+                clock,
+                scheduler,
+                replication.log);
+        store.expiry().keepWaiting(delayed::undelivered);
+        delayed.runOn(replication.loop);
+        return delayed;
     }
 
     /**
@@ -133,22 +160,22 @@ public final class DelayedMessages implements ArrivalListener {
         }
     }
 
-    /** Keeps the progress in a state log, and delivers on a master's loop. Replaces {@link #start}. */
-    public void logTo(StateLog log, WorkLoop loop) {
-        DelayState component = new DelayState(queues, progress, log);
-        log.register(component);
-        state = component;
-        store.expiry()
-                .keepWaiting(() -> queues.stream()
-                        .collect(Collectors.toMap(
-                                level -> new QueueKey(DelayLevels.TOPIC, level.number - 1), DelayLevel::offset)));
-        runOn(loop);
+    /** The progress as replicated state. Needs {@link #load}. Not part of the public API. */
+    public StateComponent component() {
+        return Objects.requireNonNull(state, "state");
+    }
+
+    /** The offset of each level's first undelivered message. */
+    private Map<QueueKey, Long> undelivered() {
+        return queues.stream()
+                .collect(Collectors.toMap(
+                        level -> new QueueKey(DelayLevels.TOPIC, level.number - 1), DelayLevel::offset));
     }
 
     /**
      * Starts delivery without a state log; to be called once.
      *
-     * @deprecated a crash may repeat deliveries; use {@link #logTo}
+     * @deprecated a crash may repeat deliveries; use {@link #load}
      */
     @Deprecated
     public void start() {
@@ -170,7 +197,7 @@ public final class DelayedMessages implements ArrivalListener {
         return new DelayOffsets(DataVersion.NONE, DelayState.offsetsOf(queues));
     }
 
-    /** Replaces the progress with that of an Apache RocketMQ master. Needs {@link #logTo}. */
+    /** Replaces the progress with that of an Apache RocketMQ master. Needs {@link #load}. */
     public void adopt(DelayOffsets offsets) throws IOException {
         Objects.requireNonNull(state, "state").adopt(offsets);
     }

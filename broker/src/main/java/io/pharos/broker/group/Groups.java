@@ -3,6 +3,7 @@ package io.pharos.broker.group;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The subscription groups of the broker, in Apache RocketMQ's {@code subscriptionGroup.json}. A change is durable before
- * its method returns. In a broker it is a commit log record and the file is a snapshot ({@link #logTo}). Thread-safe.
+ * its method returns. In a broker it is a commit log record and the file is a snapshot. Thread-safe.
  */
 public final class Groups {
     private static final int MAX_NAME_LENGTH = 120;
@@ -50,12 +51,13 @@ public final class Groups {
     private volatile boolean autoCreate;
     private final Object writeLock = new Object();
     private final GroupState state;
-    private volatile @Nullable ChangeLog changeLog;
+    private final @Nullable ChangeLog changeLog;
 
-    private Groups(TableFile file, boolean autoCreate, Clock clock, TableQuota quota) {
+    private Groups(TableFile file, boolean autoCreate, Clock clock, TableQuota quota, @Nullable StateLog log) {
         this.quota = quota;
         this.autoCreate = autoCreate;
         state = new GroupState(file, clock);
+        changeLog = log == null ? null : log.changesOf(state);
         quota.countBy(state::weight);
     }
 
@@ -73,15 +75,20 @@ public final class Groups {
      * @throws IOException if files exist but none is readable, so that groups are never lost silently
      */
     public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock) throws IOException {
-        return open(path, autoCreate, files, clock, TableQuota.UNLIMITED);
+        return open(path, autoCreate, files, clock, TableQuota.UNLIMITED, null);
     }
 
-    /** Loads the table with a limit on its growth. */
-    public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota)
+    /**
+     * Loads the table with a limit on its growth. Not part of the public API.
+     *
+     * @param log stores the changes; null to write the file at each change
+     */
+    public static Groups open(
+            Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota, @Nullable StateLog log)
             throws IOException {
         TableFile file = new TableFile(path, GroupTable::decode, files);
         Optional<byte[]> content = file.load("to start without groups");
-        Groups groups = new Groups(file, autoCreate, clock, quota);
+        Groups groups = new Groups(file, autoCreate, clock, quota, log);
         if (content.isPresent()) {
             groups.state.load(GroupTable.decode(ByteBuffer.wrap(content.get())));
         }
@@ -89,10 +96,9 @@ public final class Groups {
         return groups;
     }
 
-    /** Stores changes as records of a state log from now on. */
-    public void logTo(StateLog log) {
-        log.register(state);
-        changeLog = log.changesOf(state);
+    /** The table as replicated state. Not part of the public API. */
+    public StateComponent component() {
+        return state;
     }
 
     /** Replaces the table with that of an Apache RocketMQ master. */

@@ -18,9 +18,11 @@ final class OffsetQuota {
     private final AtomicLong offsets = new AtomicLong();
     private final AtomicLong subscriptions = new AtomicLong();
 
-    private volatile MemoryAccount memory = MemoryAccount.unlimited();
+    private final MemoryAccount memory;
 
-    OffsetQuota(long maxOffsets) {
+    /** The account's unit is one offset. */
+    OffsetQuota(long maxOffsets, MemoryAccount account) {
+        memory = account.countBy(() -> Math.max(offsets.get(), subscriptions.get() * OFFSETS_PER_SUBSCRIPTION));
         this.maxOffsets = maxOffsets;
         maxSubscriptions = Math.max(1, maxOffsets / OFFSETS_PER_SUBSCRIPTION);
     }
@@ -43,11 +45,6 @@ final class OffsetQuota {
         }
         offsets.incrementAndGet();
         return true;
-    }
-
-    /** The account's unit is one offset. */
-    void limitBy(MemoryAccount account) {
-        memory = account.countBy(() -> Math.max(offsets.get(), subscriptions.get() * OFFSETS_PER_SUBSCRIPTION));
     }
 
     void addSubscription() {

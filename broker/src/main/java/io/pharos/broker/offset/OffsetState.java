@@ -1,9 +1,7 @@
 package io.pharos.broker.offset;
 
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
-import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.ChangeLog;
-import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.state.internal.TableChange;
 import io.pharos.broker.state.internal.UnknownStateException;
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * it does not apply those records. An operator's change takes effect when its record is confirmed, even after its request has
  * timed out. The snapshot is {@code consumerOffset.json} and the keys of the commits that only this replica may have.
  */
-final class OffsetState implements StateComponent, MasterService, ReplicatedOffsets {
+final class OffsetState implements ReplicatedOffsets {
     static final int DELETE_TOPIC = 2;
     static final int DELETE_GROUP = 3;
     private static final int COMMITS = 0;

@@ -6,7 +6,6 @@ import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
-import io.pharos.broker.role.internal.Role;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Quoted;
@@ -37,8 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>An offset is that of the next message to consume. A commit survives a process crash after {@link #note}, and a
  * power loss after the next {@link #persist}. If a commit is lost, its messages are redelivered. Resets, copies and
  * deletions are on disk when their methods return. A group has no offset only where it never committed one, because the
- * table does not open if its files are unreadable. In a broker, changes are commit log records and the file is a
- * snapshot ({@link #logTo}).
+ * table does not open if its files are unreadable. In a broker, changes are commit log records and the file is a snapshot.
  *
  * <p>Thread-safe. Lookups and commits block on disk I/O only for a queue that has not been used since startup. Writes
  * are serialized.
@@ -59,20 +57,21 @@ public final class Offsets {
      */
     private volatile boolean changed;
 
-    /**
-     * The entries that the journal lacks. A key is added after the change, and removed before the entry is collected.
-     */
+    /** The entries that the journal lacks. A key is added after the change, and removed before the entry is collected. */
     private final Set<GroupTopic> unlogged = ConcurrentHashMap.newKeySet();
 
-    private volatile @Nullable OffsetState state;
+    /** Null without a state log. */
+    private final @Nullable OffsetState state;
 
     private final ExtensionPoint<PopProgress> pop = new ExtensionPoint<>(PopProgress.class);
 
-    private Offsets(OffsetFile file, QueueBounds bounds, OffsetQuota quota, ProgressTable table) {
+    private Offsets(
+            OffsetFile file, QueueBounds bounds, OffsetQuota quota, ProgressTable table, @Nullable StateLog log) {
         this.file = file;
         this.bounds = bounds;
         this.quota = quota;
         this.table = table;
+        state = log == null ? null : new OffsetState(this, table, log);
     }
 
     /**
@@ -87,9 +86,22 @@ public final class Offsets {
      */
     public static Offsets open(Path file, FileOps files, QueueBounds bounds, Clock clock, long maxOffsets)
             throws IOException {
+        return open(file, files, bounds, clock, maxOffsets, MemoryAccount.unlimited(), null);
+    }
+
+    /** Loads a table that stores its changes in a state log, if there is one. Not part of the public API. */
+    public static Offsets open(
+            Path file,
+            FileOps files,
+            QueueBounds bounds,
+            Clock clock,
+            long maxOffsets,
+            MemoryAccount memory,
+            @Nullable StateLog log)
+            throws IOException {
         OffsetFile source = new OffsetFile(file, files, clock);
-        OffsetQuota quota = new OffsetQuota(maxOffsets);
-        Offsets offsets = new Offsets(source, bounds, quota, new ProgressTable(clock, quota));
+        OffsetQuota quota = new OffsetQuota(maxOffsets, memory);
+        Offsets offsets = new Offsets(source, bounds, quota, new ProgressTable(clock, quota), log);
         offsets.apply(source.load());
         int journalEntries = source.loadChanges(changes -> {
             offsets.apply(changes);
@@ -105,15 +117,7 @@ public final class Offsets {
         return offsets;
     }
 
-    /** Stores changes as records of a state log from now on. */
-    public void logTo(StateLog log, Role role) {
-        OffsetState component = new OffsetState(this, table, log);
-        log.register(component);
-        role.register(component);
-        state = component;
-    }
-
-    /** The offsets as a slave holds them. Needs {@link #logTo}. */
+    /** The table as replicated state. Needs a state log. Not part of the public API. */
     public ReplicatedOffsets replicated() {
         return Objects.requireNonNull(state, "state");
     }
@@ -590,10 +594,5 @@ public final class Offsets {
                     "it must be from 0 to " + end + ", where the queue ends");
         }
         return end;
-    }
-
-    /** Makes the table part of a broker's memory budget. Not part of the public API. */
-    public void limitBy(MemoryAccount memory) {
-        quota.limitBy(memory);
     }
 }

@@ -34,7 +34,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     private final Names names;
     private final Clock clock;
     private final long maxGroups;
-    private volatile MemoryAccount memory = MemoryAccount.unlimited();
+    private final MemoryAccount memory;
     private final Map<String, Traffic> topics = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Traffic> groups = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Meter> sentBack = new ConcurrentHashMap<>();
@@ -52,6 +52,12 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
      *     for the broker
      */
     public Statistics(Names names, Clock clock, long maxGroups) {
+        this(names, clock, maxGroups, MemoryAccount.unlimited());
+    }
+
+    /** Creates the counters within a broker's memory budget. Not part of the public API. */
+    public Statistics(Names names, Clock clock, long maxGroups, MemoryAccount account) {
+        memory = account.countBy(() -> (long) groups.size() + sentBack.size());
         this.names = names;
         this.clock = clock;
         this.maxGroups = maxGroups;
@@ -284,10 +290,5 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
 
     private static @Nullable Meter bytes(@Nullable Traffic traffic) {
         return traffic == null ? null : traffic.bytes;
-    }
-
-    /** Makes the counters part of a broker's memory budget. Not part of the public API. */
-    public void limitBy(MemoryAccount account) {
-        memory = account.countBy(() -> (long) groups.size() + sentBack.size());
     }
 }

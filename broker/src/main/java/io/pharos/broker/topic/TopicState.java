@@ -31,10 +31,10 @@ final class TopicState implements StateComponent {
     private final Clock clock;
     private final TableFile.Writing addSystemTopics;
     private final Consumer<String> listener;
+    private final ObjLongConsumer<String> deletions;
     private final Map<String, TopicConfig> byName = new ConcurrentHashMap<>();
     private final Object fileLock = new Object();
     private volatile Version current = new Version(DataVersion.NONE, TreePMap.empty(), TreePMap.empty(), 0);
-    private volatile ObjLongConsumer<String> deletions = (topic, offset) -> {};
     private DataVersion written = DataVersion.NONE;
 
     private record Version(
@@ -63,20 +63,22 @@ final class TopicState implements StateComponent {
         }
     }
 
-    TopicState(TableFile file, Clock clock, TableFile.Writing addSystemTopics, Consumer<String> listener) {
+    TopicState(
+            TableFile file,
+            Clock clock,
+            TableFile.Writing addSystemTopics,
+            Consumer<String> listener,
+            ObjLongConsumer<String> deletions) {
         this.file = file;
         this.clock = clock;
         this.addSystemTopics = addSystemTopics;
         this.listener = listener;
+        this.deletions = deletions;
     }
 
     static byte[] record(Map<String, TopicConfig> changed, List<String> deleted) {
         TopicTable topics = new TopicTable(DataVersion.NONE, new TreeMap<>(changed), new TreeMap<>());
         return TableChange.encode(0, deleted, topics.encode());
-    }
-
-    void onDeletion(ObjLongConsumer<String> deleted) {
-        deletions = deleted;
     }
 
     @Nullable

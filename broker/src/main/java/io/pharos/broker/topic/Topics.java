@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The topics of the broker. A change is durable before its method returns. In a broker it is a commit log record and
- * the file is a snapshot ({@link #logTo}); otherwise the file is written. Thread-safe.
+ * the file is a snapshot; otherwise the file is written. Thread-safe.
  *
  * <p>The file is Apache RocketMQ's {@code topics.json}. Each kind of broker reads the other's file, and fields that
  * only a newer broker understands are preserved.
@@ -66,14 +67,21 @@ public final class Topics {
 
     private final Set<String> awaitedDeletions = ConcurrentHashMap.newKeySet();
     private volatile boolean autoCreate;
-    private volatile @Nullable ChangeLog changeLog;
+    private final @Nullable ChangeLog changeLog;
     private final TopicState state;
 
-    private Topics(TopicSettings settings, TableFile file, Clock clock, TableQuota quota) {
+    private Topics(
+            TopicSettings settings,
+            TableFile file,
+            Clock clock,
+            TableQuota quota,
+            @Nullable StateLog log,
+            ObjLongConsumer<String> deleted) {
         this.quota = quota;
         this.settings = settings;
         this.autoCreate = settings.autoCreate();
-        state = new TopicState(file, clock, this::addSystemTopics, this::changed);
+        state = new TopicState(file, clock, this::addSystemTopics, this::changed, deleted);
+        changeLog = log == null ? null : log.changesOf(state);
         quota.countBy(state::weight);
         this.clock = clock;
     }
@@ -93,15 +101,27 @@ public final class Topics {
      * @throws IOException if files exist but none is readable, so that topics are never lost silently
      */
     public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock) throws IOException {
-        return open(path, settings, files, clock, TableQuota.UNLIMITED);
+        return open(path, settings, files, clock, TableQuota.UNLIMITED, null, (topic, offset) -> {});
     }
 
-    /** Loads the table with a limit on its growth. */
-    public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock, TableQuota quota)
+    /**
+     * Loads the table with a limit on its growth. Not part of the public API.
+     *
+     * @param log stores the changes; null to write the file at each change
+     * @param deleted is called with the name and the record's offset when a deletion is applied
+     */
+    public static Topics open(
+            Path path,
+            TopicSettings settings,
+            FileOps files,
+            Clock clock,
+            TableQuota quota,
+            @Nullable StateLog log,
+            ObjLongConsumer<String> deleted)
             throws IOException {
         TableFile file = new TableFile(path, TopicTable::decode, files);
         Optional<byte[]> content = file.load("to start without topics");
-        Topics topics = new Topics(settings, file, clock, quota);
+        Topics topics = new Topics(settings, file, clock, quota, log, deleted);
         if (content.isPresent()) {
             topics.state.load(TopicTable.decode(ByteBuffer.wrap(content.get())));
         }
@@ -109,15 +129,9 @@ public final class Topics {
         return topics;
     }
 
-    /**
-     * Stores changes as records of a state log from now on.
-     *
-     * @param deleted is called with the name and the record's offset when a deletion is applied
-     */
-    public void logTo(StateLog log, ObjLongConsumer<String> deleted) {
-        state.onDeletion(deleted);
-        log.register(state);
-        changeLog = log.changesOf(state);
+    /** The table as replicated state. Not part of the public API. */
+    public StateComponent component() {
+        return state;
     }
 
     /** Replaces the table with that of an Apache RocketMQ master. */

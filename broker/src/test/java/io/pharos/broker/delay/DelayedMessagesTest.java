@@ -68,15 +68,22 @@ class DelayedMessagesTest {
         scheduler = new ManualScheduler(clock);
         delayed = log.start(() -> {
             store = log.store();
-            DelayedMessages opened = DelayedMessages.open(
-                    store, levels, folder.resolve("config/delayOffset.json"), this::queuesOf, clock, scheduler);
             // Waiting here keeps all steps on the test's thread.
             WorkLoop loop = new WorkLoop(
                     scheduler,
                     clock,
                     () -> CompletableFuture.completedFuture(
                             log.state().applied().join()));
-            opened.logTo(log.state(), loop);
+            DelayedMessages opened = DelayedMessages.load(
+                    store,
+                    levels,
+                    folder.resolve("config/delayOffset.json"),
+                    this::queuesOf,
+                    clock,
+                    scheduler,
+                    new DelayedMessages.Replication(log.state(), loop));
+            opened.settle();
+            log.state().register(opened.component());
             log.role().register(loop);
             return opened;
         });

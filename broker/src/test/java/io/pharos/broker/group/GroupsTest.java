@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.broker.MasterLog;
 import io.pharos.broker.offset.MemoryFileOps;
-import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.testkit.ManualClock;
@@ -46,7 +45,7 @@ class GroupsTest {
 
     /** Restarts after a crash. */
     private Groups open(boolean autoCreate) throws IOException {
-        groups = log.start(() -> log.attach(Groups.open(FILE, autoCreate, files, clock, TableQuota.UNLIMITED)));
+        groups = log.start(() -> log.openGroups(FILE, autoCreate, files));
         return groups;
     }
 

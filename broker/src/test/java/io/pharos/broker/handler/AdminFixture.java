@@ -41,7 +41,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -70,17 +69,19 @@ final class AdminFixture implements AutoCloseable {
     private final FakeConnection peer = new FakeConnection(1, clock);
 
     AdminFixture(Path folder) throws IOException {
-        topics = Topics.open(
-                folder.resolve("topics.json"),
-                new TopicSettings("c", "b", true, 8, true, true, "", 18),
-                FileOps.system(),
-                clock,
-                TableQuota.UNLIMITED);
-        groups = Groups.open(
-                folder.resolve("subscriptionGroup.json"), true, FileOps.system(), clock, TableQuota.UNLIMITED);
-        offsets = Offsets.open(folder.resolve("consumerOffset.json"), FileOps.system(), queues, clock, Long.MAX_VALUE);
         log = new MasterLog(folder.resolve("tables"), clock);
-        log.start(() -> List.of(log.attach(topics), log.attach(groups), log.attach(offsets)));
+        record Opened(Topics topics, Groups groups, Offsets offsets) {}
+        Opened opened = log.start(() -> new Opened(
+                log.openTopics(
+                        folder.resolve("topics.json"),
+                        new TopicSettings("c", "b", true, 8, true, true, "", 18),
+                        FileOps.system(),
+                        TableQuota.UNLIMITED),
+                log.openGroups(folder.resolve("subscriptionGroup.json"), true, FileOps.system()),
+                log.openOffsets(folder.resolve("consumerOffset.json"), FileOps.system(), queues, Long.MAX_VALUE)));
+        topics = opened.topics;
+        groups = opened.groups;
+        offsets = opened.offsets;
         StoreSettings settings = StoreSettings.in(folder.resolve("store"), Host.parse("127.0.0.1:10911"))
                 .withSizes(1 << 20, 1_000);
         store = MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 20, clock, (topic, queueId, next) -> {});

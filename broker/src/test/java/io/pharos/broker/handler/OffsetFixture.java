@@ -73,9 +73,9 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
 
     OffsetFixture(Path folder) throws IOException {
         LogLimiter logLimiter = new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20);
-        offsets = Offsets.open(folder.resolve("consumerOffset.json"), FileOps.system(), queues, clock, Long.MAX_VALUE);
         log = new MasterLog(folder.resolve("tables"), clock);
-        log.start(() -> log.attach(offsets));
+        offsets = log.start(
+                () -> log.openOffsets(folder.resolve("consumerOffset.json"), FileOps.system(), queues, Long.MAX_VALUE));
         BrokerIdentity identity = new BrokerIdentity("c", "b", "10.0.0.1:10911");
         Reports reports = new Reports(offsets, queues, this, this, identity, clock);
         RequestTable.Builder table = RequestTable.builder();

@@ -82,7 +82,7 @@ class OffsetsProperties {
     }
 
     private Offsets restart() throws IOException {
-        return log.start(() -> log.attach(Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE)));
+        return log.start(() -> log.openOffsets(FILE, files, queues, Long.MAX_VALUE));
     }
 
     private Offsets apply(Step step, Offsets offsets) throws IOException {

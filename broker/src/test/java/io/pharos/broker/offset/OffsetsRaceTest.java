@@ -55,7 +55,7 @@ class OffsetsRaceTest {
     }
 
     private Offsets restart() throws IOException {
-        offsets = log.start(() -> log.attach(Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE)));
+        offsets = log.start(() -> log.openOffsets(FILE, files, queues, Long.MAX_VALUE));
         return offsets;
     }
 

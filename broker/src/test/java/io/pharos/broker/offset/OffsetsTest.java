@@ -50,7 +50,7 @@ class OffsetsTest {
 
     /** Restarts after a crash. */
     private Offsets open(long maxOffsets) throws IOException {
-        offsets = log.start(() -> log.attach(Offsets.open(FILE, files, queues, clock, maxOffsets)));
+        offsets = log.start(() -> log.openOffsets(FILE, files, queues, maxOffsets));
         return offsets;
     }
 

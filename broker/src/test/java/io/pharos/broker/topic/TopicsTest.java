@@ -56,7 +56,7 @@ class TopicsTest {
 
     /** Restarts after a crash. */
     private Topics open(TopicSettings settings, TableQuota quota) throws IOException {
-        topics = log.start(() -> log.attach(Topics.open(FILE, settings, files, clock, quota)));
+        topics = log.start(() -> log.openTopics(FILE, settings, files, quota));
         topics.onChange(changed::add);
         return topics;
     }

@@ -5,6 +5,7 @@ import io.pharos.broker.access.internal.plain.PlainAclFiles;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
@@ -27,7 +28,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +48,8 @@ public final class AccessControl implements AccessGuard {
     private final boolean enabled;
     private final @Nullable PlainAclFiles plainFiles;
     private final boolean bypassing;
-    private volatile Predicate<String> isGroup = name -> false;
-    private volatile BooleanSupplier isEmptyReplica = () -> false;
+    private final ExtensionPoint<KnownGroups> groups = new ExtensionPoint<>(KnownGroups.class);
+    private final ExtensionPoint<NewReplica> replica = new ExtensionPoint<>(NewReplica.class);
 
     /**
      * Reads the key file and the ACL 1.0 files.
@@ -86,7 +86,9 @@ public final class AccessControl implements AccessGuard {
                 start.get(AccessKeys.AUTHORIZATION) || !start.get(ServerKeys.AUTHENTICATION),
                 start.get(BrokerKeys.MSG_TRACE_TOPIC_NAME),
                 start.identity().cluster());
-        needs = new Needs(start.identity().cluster(), name -> isGroup.test(name));
+        needs = new Needs(
+                start.identity().cluster(),
+                name -> groups.orElse(KnownGroups.NONE).contains(name));
         denials = new Denials(clock);
     }
 
@@ -100,14 +102,9 @@ public final class AccessControl implements AccessGuard {
         return enabled ? this : AccessGuard.OPEN;
     }
 
-    /** Sets the test that distinguishes a group's retry topic from a pop retry topic, which can have the same name. */
-    public void knowGroupsBy(Predicate<String> exists) {
-        isGroup = exists;
-    }
-
-    /** Sets the test for a new replica that has not copied its group's users yet. */
-    public void knowEmptinessBy(BooleanSupplier test) {
-        isEmptyReplica = test;
+    /** The points for what the checks need from later features. */
+    public List<ExtensionPoint<?>> extensionPoints() {
+        return List.of(groups, replica);
     }
 
     boolean isReportOnly() {
@@ -168,7 +165,9 @@ public final class AccessControl implements AccessGuard {
 
     /** Records a denial, and returns the exception to throw. */
     RequestFailed refuse(Denial denial, Connection connection) {
-        if (!denial.user().isEmpty() && isEmptyReplica.getAsBoolean() && accounts.find(denial.user()) == null) {
+        if (!denial.user().isEmpty()
+                && replica.orElse(NewReplica.NEVER).isEmpty()
+                && accounts.find(denial.user()) == null) {
             // Clients give up after a denial, and try again after this.
             return new RequestFailed(
                     ResponseCode.SERVICE_NOT_AVAILABLE,

@@ -1,13 +1,15 @@
 package io.pharos.broker.offset.internal;
 
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Consumer offsets on a slave, where consumers commit while the master is down. Thread-safe. */
-public interface ReplicatedOffsets {
+/** Consumer offsets as replicated state. Consumers commit on a slave while the master is down. Thread-safe. */
+public interface ReplicatedOffsets extends StateComponent, MasterService {
     /** Offsets by queue id that the master may not have. */
     record LocalCommit(String group, String topic, Map<Integer, Long> offsets) {}
 

@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who gets the log and counts as a copy: addresses in {@code haAllow}, and the group's members. Anybody may be
@@ -27,27 +26,21 @@ public final class SlaveAdmission {
     private final BrokerConfig config;
     private final AccessRules rules;
     private final AddressList listed;
-    private volatile @Nullable SlaveProofs proofs;
-    private volatile RefusalListener listener = host -> {};
+    private final SlaveProofs proofs;
+    private final RefusalListener listener;
 
     /** Is notified when a caller is refused while the group has registered slaves, so that it may be one of them. */
     public interface RefusalListener {
         void refused(String host);
     }
 
-    public SlaveAdmission(BrokerConfig config, AccessRules rules) {
+    /** With {@code proofs}, a registered slave that connects from another address proves who it is. */
+    public SlaveAdmission(BrokerConfig config, AccessRules rules, SlaveProofs proofs, RefusalListener listener) {
+        this.proofs = proofs;
+        this.listener = listener;
         this.config = config;
         this.rules = rules;
         listed = AddressList.parse(config.get(ReplicationKeys.HA_ALLOW));
-    }
-
-    /** Also admits registered slaves that connect from another address, if they can prove who they are. */
-    public void verifyWith(SlaveProofs verifier) {
-        proofs = verifier;
-    }
-
-    public void onRefusal(RefusalListener next) {
-        listener = next;
     }
 
     void refused(String host, List<String> registered) {
@@ -69,9 +62,7 @@ public final class SlaveAdmission {
         }
         String peer = Quoted.bounded(connection.peer());
         List<String> registered = members.get();
-        SlaveProofs verifier = proofs;
-        if (!connection.comesFrom(PeerHosts.of(registered))
-                && (verifier == null || !verifier.verify(connection, registered))) {
+        if (!connection.comesFrom(PeerHosts.of(registered)) && !proofs.verify(connection, registered)) {
             refused(connection.host(), registered);
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,

@@ -8,7 +8,6 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
-import io.pharos.broker.group.Groups;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Authorization;
 import io.pharos.broker.request.internal.RequestDescriptor;
@@ -64,24 +63,17 @@ public final class AccessFeature implements Feature {
 
     /** {@code lookups} reads records from the disk. */
     public AccessFeature(
-            FeatureContext context,
-            StorageFeature storage,
-            Groups groups,
-            AccessControl access,
-            AccessSetup setup,
-            Executor lookups) {
+            FeatureContext context, StorageFeature storage, AccessControl access, AccessSetup setup, Executor lookups) {
         this.context = context;
         this.storage = storage;
         this.access = access;
-        access.knowGroupsBy(groups::contains);
-        access.knowEmptinessBy(
-                () -> !storage.role().isMaster() && storage.store().logEnd() == 0);
         users = new UserService(access, setup, storage.state(), context.memory(), context.clock());
         checks = new RequestChecks(access, context.config().get(), storage.store(), lookups);
     }
 
     @Override
     public void contribute(Contributions broker) {
+        access.extensionPoints().forEach(broker::extensionPoint);
         broker.state(users.component());
         Stream<RequestDescriptor<?>> changes = Stream.<RequestSpec<?>>of(
                         UserRequest.CREATE,

@@ -76,18 +76,26 @@ public final class ClientsFeature implements Feature {
         Clock clock = context.clock();
         role = storage.role();
         background = context.background();
-        locks = new QueueLocks(clock, topics::find, config.get(BrokerKeys.RELEASE_LOCKS_ON_DISCONNECT));
+        MemoryBudget memory = context.memory();
+        locks = new QueueLocks(
+                clock,
+                topics::find,
+                config.get(BrokerKeys.RELEASE_LOCKS_ON_DISCONNECT),
+                memory.open("queue_locks", MemoryBudget.Kind.STORED, RETAINED_PER_LOCK));
         lockOwners = new LockOwners(storage.state());
         calls = new ClientCalls(clock);
         clients = new Clients(
                 settings(config, context.memory()), clock, context.timer(), caughtUp, calls, locks, groups::isNotified);
         Duration after = Duration.ofSeconds(config.get(BrokerKeys.STUCK_QUEUE_SECONDS));
         int queues = (int) Math.min(Integer.MAX_VALUE, context.memory().heapBytes() / HEAP_PER_QUEUE);
-        stuck = new StuckQueues(clients, queues, after, rules(groups, topics, role), clock);
-        MemoryBudget memory = context.memory();
+        stuck = new StuckQueues(
+                clients,
+                queues,
+                after,
+                rules(groups, topics, role),
+                clock,
+                memory.open("checked_queues", MemoryBudget.Kind.TRANSIENT, HEAP_PER_QUEUE / 8));
         clients.limitBy(memory.open("heartbeats", MemoryBudget.Kind.TRANSIENT, 1));
-        locks.limitBy(memory.open("queue_locks", MemoryBudget.Kind.STORED, RETAINED_PER_LOCK));
-        stuck.limitBy(memory.open("checked_queues", MemoryBudget.Kind.TRANSIENT, HEAP_PER_QUEUE / 8));
         members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
         rules = new GroupRules(groups, clients, locks, creating, context.logLimiter());
         names = new KnownNames(topics, groups, clients, rules::exists);
@@ -99,7 +107,7 @@ public final class ClientsFeature implements Feature {
         broker.extensionPoint(stuck.exemption());
         broker.state(lockOwners);
         if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
-            locks.logTo(lockOwners, role);
+            broker.masterService(locks.masterService(lockOwners));
             // For the locks that end without a request.
             Scheduler.Cancellation unused = background.every(Duration.ofSeconds(1), () -> {
                 var unusedConfirmation = lockOwners.flush();

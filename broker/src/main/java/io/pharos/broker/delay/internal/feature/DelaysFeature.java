@@ -43,14 +43,15 @@ public final class DelaysFeature implements Feature, MasterService {
                 config.get().configFolder().resolve("delayOffset.json"),
                 new Parking(storage.store(), topics)::writeQueues,
                 context.clock(),
-                delaying);
+                delaying,
+                new DelayedMessages.Replication(storage.state(), storage.scheduler()));
         mapping = new WaitingRoom(StoreSetup.delays(config.get()));
         drain = new DrainHandlers(config.permission(), delayed);
     }
 
     @Override
     public void contribute(Contributions broker) {
-        delayed.logTo(storage.state(), storage.scheduler());
+        broker.state(delayed.component());
         broker.sendStage(new DelayStage(() -> mapping));
         broker.masterService(this);
         broker.onArrival(delayed);

@@ -1,6 +1,7 @@
 package io.pharos.broker.group.internal.feature;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.access.internal.KnownGroups;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
@@ -19,12 +20,10 @@ public final class GroupsFeature implements Feature {
     private static final int RETAINED_PER_GROUP = 1_300;
 
     private final LiveConfig config;
-    private final StateLog state;
     private final Groups groups;
 
     public GroupsFeature(FeatureContext context, StateLog state) throws IOException {
         config = context.config();
-        this.state = state;
         groups = Groups.open(
                 config.get().configFolder().resolve("subscriptionGroup.json"),
                 config.live().autoCreateSubscriptionGroup(),
@@ -32,12 +31,14 @@ public final class GroupsFeature implements Feature {
                 context.clock(),
                 new TableQuota(
                         context.memory().heapBytes() / HEAP_PER_GROUP,
-                        context.memory().open("groups", MemoryBudget.Kind.STORED, RETAINED_PER_GROUP)));
+                        context.memory().open("groups", MemoryBudget.Kind.STORED, RETAINED_PER_GROUP)),
+                state);
     }
 
     @Override
     public void contribute(Contributions broker) {
-        groups.logTo(state);
+        broker.state(groups.component());
+        broker.extend(KnownGroups.class, groups::contains);
         broker.onConfigure(next -> groups.autoCreate(config.live().autoCreateSubscriptionGroup()));
         broker.metrics(metrics -> metrics.gauge(
                 "rocketmq_consumer_group_number",

@@ -17,7 +17,8 @@ import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.Queues;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
-import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.ReplayedDeletions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -34,7 +35,7 @@ public final class OffsetsFeature implements Feature {
 
     private final LiveConfig config;
     private final StorageFeature storage;
-    private final TopicsFeature topics;
+    private final Topics topics;
     private final Groups groups;
     private final Scheduler background;
     private final Clock clock;
@@ -43,7 +44,7 @@ public final class OffsetsFeature implements Feature {
     private Scheduler.@Nullable Cancellation maintenance;
     private long maintenanceMillis;
 
-    public OffsetsFeature(FeatureContext context, StorageFeature storage, TopicsFeature topics, Groups groups)
+    public OffsetsFeature(FeatureContext context, StorageFeature storage, Topics topics, Groups groups)
             throws IOException {
         config = context.config();
         background = context.background();
@@ -51,21 +52,23 @@ public final class OffsetsFeature implements Feature {
         this.storage = storage;
         this.topics = topics;
         this.groups = groups;
-        queues = new StoreQueues(storage.store(), topics.table());
+        queues = new StoreQueues(storage.store(), topics);
         offsets = Offsets.open(
                 config.get().configFolder().resolve("consumerOffset.json"),
                 FileOps.system(),
                 queues,
                 clock,
-                context.memory().heapBytes() / HEAP_PER_OFFSET);
-        offsets.limitBy(context.memory().open("offsets", MemoryBudget.Kind.STORED, RETAINED_PER_OFFSET));
+                context.memory().heapBytes() / HEAP_PER_OFFSET,
+                context.memory().open("offsets", MemoryBudget.Kind.STORED, RETAINED_PER_OFFSET),
+                storage.state());
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.extensionPoint(offsets.popProgress());
-        offsets.logTo(storage.state(), storage.role());
-        topics.onReplayedDeletion(topic -> offsets.replicated().forgetTopic(topic));
+        broker.state(offsets.replicated());
+        broker.masterService(offsets.replicated());
+        broker.extend(ReplayedDeletions.class, offsets.replicated()::forgetTopic);
         broker.onConfigure(next -> rescheduleMaintenance(next, false));
         broker.metrics(metrics -> showLag(metrics, clock));
         broker.onStart(() -> {
@@ -83,8 +86,7 @@ public final class OffsetsFeature implements Feature {
 
     /** Registers the metrics of consumer lag, whose time limits use a clock. */
     public void showLag(BrokerMetrics metrics, Clock limits) {
-        new LagMetrics(metrics, topics.table(), groups, offsets, queues, storage.store()::earliestTime, limits)
-                .register();
+        new LagMetrics(metrics, topics, groups, offsets, queues, storage.store()::earliestTime, limits).register();
     }
 
     private synchronized void rescheduleMaintenance(BrokerConfig next, boolean starting) {

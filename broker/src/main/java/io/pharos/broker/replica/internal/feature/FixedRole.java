@@ -80,12 +80,18 @@ final class FixedRole implements RoleMode {
             replication.snapshots.markCurrent();
             replication.loop.every(
                     REPAIR_PERIOD, () -> replication.sender.repair().discardIfRequested());
-            replication.admission.onRefusal(host -> replication.context.execute(() -> refused(host)));
             replication.sender.start(0, List.of(), this::slavesChanged);
             slavesChanged();
             storage.becomeMaster();
         } else {
             replication.snapshots.resume();
+        }
+    }
+
+    @Override
+    public void slaveRefused(String host) {
+        if (slave == null) {
+            replication.context.execute(() -> refused(host));
         }
     }
 

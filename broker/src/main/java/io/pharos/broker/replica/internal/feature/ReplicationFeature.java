@@ -5,6 +5,7 @@ import static io.pharos.broker.request.internal.RequestDescriptor.replica;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.access.internal.NewReplica;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
@@ -98,6 +99,7 @@ public final class ReplicationFeature implements Feature {
     private final AccessSetup access;
     private final List<RemotingClient> clients = new CopyOnWriteArrayList<>();
     private final MasterHandlers handlers;
+    private final SlaveProofs proofs;
     private final RoleMode mode;
 
     private long forwardAfter = -1;
@@ -128,7 +130,8 @@ public final class ReplicationFeature implements Feature {
         try {
             context = new ReplicaContext(log, loop, roles, newPeers("replica"), clock, new SecureRandom());
             sender = new LogSender(context, Duration.ofMillis(start.get(ReplicationKeys.HA_TIMEOUT)));
-            admission = new SlaveAdmission(start, access.rules());
+            proofs = new SlaveProofs(context, this::masterAddress);
+            admission = new SlaveAdmission(start, access.rules(), proofs, this::slaveRefused);
             snapshots = new SnapshotImport(log, storage.state(), context.peers(), directory.resolve("import"));
             SnapshotExport export = new SnapshotExport(log, storage.state(), directory.resolve("export"));
             boolean controlled = start.get(ReplicationKeys.CONTROLLER_MODE);
@@ -140,6 +143,10 @@ public final class ReplicationFeature implements Feature {
             endThreads();
             throw failure;
         }
+    }
+
+    private void slaveRefused(String host) {
+        mode.slaveRefused(host);
     }
 
     /** Peers with connections of their own. */
@@ -165,6 +172,9 @@ public final class ReplicationFeature implements Feature {
     public void contribute(Contributions broker) {
         enterRequests(broker);
         mode.contribute(broker);
+        broker.extend(
+                NewReplica.class,
+                () -> !storage.role().isMaster() && storage.store().logEnd() == 0);
         broker.runtimeInfo(this::runtimeInfo);
         broker.onConnectionClosed(this::connectionClosed);
         broker.metrics(metrics -> showMetrics(metrics.server()));
@@ -185,9 +195,7 @@ public final class ReplicationFeature implements Feature {
                 replica(ReplicaProof.SPEC, Action.GET).withoutRateLimit(),
                 replica(RelayRequest.SPEC, Action.UPDATE).withoutRateLimit());
         handlers.enter(table, mode::members);
-        SlaveProofs proofs = new SlaveProofs(context, this::masterAddress);
         proofs.enter(table);
-        admission.verifyWith(proofs);
         MessageStore store = storage.store();
         SlaveReads reads = new SlaveReads(
                 store, tables.groups(), () -> config.get().get(ReplicationKeys.SLAVE_READ_ENABLE), mode::status, timer);

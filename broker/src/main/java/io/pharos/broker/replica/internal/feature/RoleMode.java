@@ -21,6 +21,9 @@ interface RoleMode {
     /** The addresses that the slave with an id may have. May block. */
     List<String> members(long id);
 
+    /** A host that may be one of the registered slaves was refused. Thread-safe. */
+    default void slaveRefused(String host) {}
+
     /** Thread-safe. */
     ReplicationStatus status();
 

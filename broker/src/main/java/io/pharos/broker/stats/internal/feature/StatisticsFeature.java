@@ -26,8 +26,7 @@ public final class StatisticsFeature implements Feature {
                 new Statistics.Names(
                         context.config().get().get(BrokerKeys.BROKER_CLUSTER_NAME), groups::contains, topics::isSystem),
                 context.clock(),
-                context.memory().heapBytes() / HEAP_PER_COUNTED_GROUP);
-        statistics.limitBy(
+                context.memory().heapBytes() / HEAP_PER_COUNTED_GROUP,
                 context.memory().open("statistics", MemoryBudget.Kind.TRANSIENT, HEAP_PER_COUNTED_GROUP / 7));
     }
 

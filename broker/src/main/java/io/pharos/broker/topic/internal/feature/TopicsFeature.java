@@ -5,6 +5,7 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.LiveSettings;
 import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.memory.internal.MemoryBudget;
@@ -14,11 +15,9 @@ import io.pharos.broker.storage.internal.feature.StoreSetup;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.ReplayedDeletions;
 import io.pharos.protocol.frame.Quoted;
 import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +33,7 @@ public final class TopicsFeature implements Feature {
     private final LiveConfig config;
     private final StorageFeature storage;
     private final Topics topics;
-    private final List<Consumer<String>> replayedDeletions = new CopyOnWriteArrayList<>();
+    private final ExtensionPoint<ReplayedDeletions> replayedDeletions = new ExtensionPoint<>(ReplayedDeletions.class);
 
     public TopicsFeature(FeatureContext context, StorageFeature storage) throws IOException {
         config = context.config();
@@ -46,7 +45,9 @@ public final class TopicsFeature implements Feature {
                 context.clock(),
                 new TableQuota(
                         context.memory().heapBytes() / HEAP_PER_TOPIC,
-                        context.memory().open("topics", MemoryBudget.Kind.STORED, RETAINED_PER_TOPIC)));
+                        context.memory().open("topics", MemoryBudget.Kind.STORED, RETAINED_PER_TOPIC)),
+                storage.state(),
+                this::deleted);
     }
 
     private static TopicSettings settings(BrokerConfig config, LiveSettings live) {
@@ -65,15 +66,11 @@ public final class TopicsFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         topics.extensionPoints().forEach(broker::extensionPoint);
-        topics.logTo(storage.state(), this::deleted);
+        broker.extensionPoint(replayedDeletions);
+        broker.state(topics.component());
         broker.onConfigure(next -> topics.autoCreate(config.live().autoCreateTopicEnable()));
         broker.metrics(metrics -> metrics.gauge(
                 "rocketmq_topic_number", "Topics.", () -> topics.all().size()));
-    }
-
-    /** Adds a listener for the deletions that no request on this broker completes: on a slave, in a replay, or after a timeout. */
-    public void onReplayedDeletion(Consumer<String> listener) {
-        replayedDeletions.add(listener);
     }
 
     /** A master deletes the queues where it serves the request, so that the state thread does not wait for the disk. */
@@ -82,7 +79,7 @@ public final class TopicsFeature implements Feature {
         if (topics.claimDeletion(topic) && storage.role().isMaster()) {
             return;
         }
-        replayedDeletions.forEach(listener -> listener.accept(topic));
+        replayedDeletions.all().forEach(listener -> listener.deleted(topic));
         if (storage.store().begun(topic) < offset) {
             try {
                 storage.store().deleteQueuesBefore(topic, offset);

@@ -32,8 +32,8 @@ class PulledOffsetsTest {
         broker.groups.put(GroupConfig.of("there"));
         FakeQueues queues = new FakeQueues().queue("T", 0, 0, 100);
         log = new MasterLog(folder.resolve("offsets"), broker.clock);
-        Offsets offsets = log.start(() -> log.attach(
-                Offsets.open(folder.resolve("offsets.json"), FileOps.system(), queues, broker.clock, Long.MAX_VALUE)));
+        Offsets offsets = log.start(
+                () -> log.openOffsets(folder.resolve("offsets.json"), FileOps.system(), queues, Long.MAX_VALUE));
         StuckQueues stuck = new StuckQueues(
                 broker.clients,
                 1_000,
