@@ -4,20 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.broker.client.FakeConnection;
+import io.pharos.broker.client.StuckQueues;
+import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.config.BrokerConfig;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
+import io.pharos.protocol.broker.Membership;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.lite.LiteQuery;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.testkit.ManualClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +95,36 @@ class LiteTopicsTest {
             assertThat(lite.list(broker).total()).isZero();
             assertThat(broker.stop().isNothing()).isTrue();
             assertThat(directory.resolve("lite")).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void queuesOfAParentAreNotStuckForItsLiteGroup() throws Exception {
+        try (BrokerRig rig = new BrokerRig()) {
+            LiteRig lite = new LiteRig(rig);
+            ManualClock clock = new ManualClock();
+            BrokerConfig config = BrokerRig.config(directory, "stuckQueueSeconds", "3600");
+            Broker broker = rig.broker(config, BrokerThreads.start(config, clock));
+            lite.ok(broker, LiteRig.parent(Map.of()));
+            lite.ok(broker, LiteRig.group());
+            ClientsFeature clients = broker.features().feature(ClientsFeature.class);
+            TreeMap<String, Membership> groups = new TreeMap<>();
+            for (String group : List.of(LiteRig.GROUP, "pulling")) {
+                groups.put(group, GroupFixture.member(group, Subscription.toTags(LiteRig.TOPIC, "*", 1)));
+            }
+            clients.registry()
+                    .heartbeat(
+                            new HeartBeatBody("client", new TreeSet<>(), groups, 0, false),
+                            new FakeConnection(-1, clock),
+                            Command.request(34, 1, ExtFields.EMPTY, Command.NO_BODY));
+
+            clients.stuck().look();
+            clock.advance(Duration.ofHours(1));
+            clients.stuck().look();
+
+            assertThat(clients.stuck().found())
+                    .extracting(StuckQueues.Stuck::group)
+                    .containsExactly("pulling");
         }
     }
 

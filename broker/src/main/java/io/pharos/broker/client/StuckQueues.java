@@ -120,7 +120,7 @@ public final class StuckQueues {
         }
     }
 
-    /** The point at which pop names the subscriptions that need no pulls. Not part of the public API. */
+    /** The point at which features name the subscriptions that need no pulls. Not part of the public API. */
     public ExtensionPoint<PullExemption> exemption() {
         return exemption;
     }
@@ -133,6 +133,10 @@ public final class StuckQueues {
     @Deprecated
     public void exempt(BiPredicate<String, String> groupAndTopic) {
         exemption.add((PullExemption) groupAndTopic::test);
+    }
+
+    private boolean isExempt(String group, String topic) {
+        return exemption.all().stream().anyMatch(rule -> rule.isExempt(group, topic));
     }
 
     private Key key(String group, String topic, int queueId, long connectionId) {
@@ -253,9 +257,7 @@ public final class StuckQueues {
         /** Checks all queues of a group, unless there are too many. */
         private void check(ConsumerGroup group) {
             parts(group).forEach((topic, parts) -> {
-                int count = exemption.orElse(PullExemption.NONE).isExempt(group.name(), topic)
-                        ? 0
-                        : rules.readQueues.applyAsInt(topic);
+                int count = isExempt(group.name(), topic) ? 0 : rules.readQueues.applyAsInt(topic);
                 for (long part : parts) {
                     for (int queueId = 0; queueId < count && !isIncomplete; queueId++) {
                         check(group, new Key(group.name(), topic, queueId, part));

@@ -3,7 +3,5 @@ package io.pharos.broker.client.internal;
 /** Names the subscriptions that need no pulls, so that their queues are not reported as stuck. */
 @FunctionalInterface
 public interface PullExemption {
-    PullExemption NONE = (group, topic) -> false;
-
     boolean isExempt(String group, String topic);
 }

@@ -7,6 +7,7 @@ import static io.pharos.broker.request.internal.RequestDescriptor.query;
 import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.internal.PullExemption;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.internal.LiteKeys;
 import io.pharos.broker.feature.internal.Contributions;
@@ -136,6 +137,7 @@ public final class LiteFeature implements Feature, LiteRules {
         broker.state(service.component());
         broker.sendStage(new LiteSends(service, storage.state(), context.memory()));
         broker.extend(LiteReceipts.class, handlers);
+        broker.extend(PullExemption.class, this::isBound);
         broker.masterService(service);
         handlers.enter(broker.requests(
                 describe(PopLiteMessage.SPEC),
@@ -203,6 +205,12 @@ public final class LiteFeature implements Feature, LiteRules {
     @Override
     public boolean isLiteGroup(String group) {
         return LiteGroup.of(groups.find(group)) != null;
+    }
+
+    /** Whether a group consumes the lite topics of a parent, and so pulls none of the parent's queues. */
+    private boolean isBound(String group, String topic) {
+        LiteGroup settings = LiteGroup.of(groups.find(group));
+        return settings != null && settings.topic().equals(topic);
     }
 
     /** An older replica would store the messages outside their lite topics once it is the master. */
