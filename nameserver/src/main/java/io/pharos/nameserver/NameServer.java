@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.base.Scheduler;
 import io.pharos.controller.internal.Controller;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.config.NameServerConfig;
@@ -82,6 +83,7 @@ public final class NameServer implements AutoCloseable {
     private final Probes probes;
     private final RemotingClient client;
     private final RemotingServer server;
+    private final Scheduler.Cancellation scanning;
     private volatile @Nullable Controller controller;
     private final AtomicBoolean closing = new AtomicBoolean();
 
@@ -142,6 +144,7 @@ public final class NameServer implements AutoCloseable {
                 .observer(metrics)
                 .start();
         controller = startController(operators, clock);
+        scanning = timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
         startTasks(settings, snapshotsEnabled, clock);
     }
 
@@ -174,7 +177,6 @@ public final class NameServer implements AutoCloseable {
     /** Starts the periodic tasks, the metrics and the health checks after all components exist. */
     private void startTasks(ConfigStore<LiveSettings> settings, boolean snapshotsEnabled, Clock clock) {
         registerStateMetrics(snapshotsEnabled, clock);
-        timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
         PeerSetup.start(settings, peers, fenceLoop);
 
         if (snapshotsEnabled) {
@@ -301,6 +303,7 @@ public final class NameServer implements AutoCloseable {
         admin.close();
         watching.close();
         client.close();
+        stopScanning();
         writer.close();
         // Closed last, so that health probes get a response during the whole shutdown.
         Threads.end(http, timer);
@@ -310,6 +313,12 @@ public final class NameServer implements AutoCloseable {
             LOG.warn("releasing the data directory failed folder=[{}]", directory.path(), failure);
         }
         LOG.info("name server stopped");
+    }
+
+    /** The timer outlives the writer, to which it submits the scans. Also waits for a submission in progress. */
+    private void stopScanning() {
+        scanning.cancel();
+        timer.submit(() -> true).join();
     }
 
     /** Returns when route responses use the new settings, so that the caller sees its own change. */

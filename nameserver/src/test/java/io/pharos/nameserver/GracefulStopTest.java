@@ -2,6 +2,8 @@ package io.pharos.nameserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FrameCodec;
@@ -12,6 +14,7 @@ import io.pharos.protocol.namesrv.GetKvConfig;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testkit.LogLines;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -83,6 +86,50 @@ class GracefulStopTest {
             Awaitility.await().until(() -> rig.call(ROUTE).code() == GO_AWAY);
             Awaitility.await().until(() -> isRefused(port));
             stop.get(60, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void noScanIsSubmittedWhileTheWriterCloses() throws Exception {
+        BlockingWriterClock clock = new BlockingWriterClock();
+        try (NameServerRig rig = new NameServerRig(directory, "routeCopyEnable", "false");
+                LogLines log = new LogLines(EventLoop.class.getName())) {
+            NameServer server = rig.start(clock);
+            clock.isArmed = true;
+            try {
+                clock.blocked.get(60, TimeUnit.SECONDS);
+                CompletableFuture<Void> stop = CompletableFuture.runAsync(server::close);
+
+                Awaitility.await()
+                        .during(Duration.ofSeconds(2))
+                        .until(() -> log.of("event loop task failed").isEmpty());
+                clock.released.complete(true);
+                stop.get(60, TimeUnit.SECONDS);
+            } finally {
+                clock.released.complete(true);
+            }
+            assertThat(log.of("event loop task failed")).isEmpty();
+        }
+    }
+
+    /** Blocks the route writer in its next task, so that closing it takes several scan periods. */
+    private static final class BlockingWriterClock implements Clock {
+        final CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        final CompletableFuture<Boolean> released = new CompletableFuture<>();
+        volatile boolean isArmed;
+
+        @Override
+        public long wallMillis() {
+            return Clock.system().wallMillis();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            if (isArmed && Thread.currentThread().getName().equals("routes")) {
+                blocked.complete(true);
+                released.join();
+            }
+            return Clock.system().monotonicNanos();
         }
     }
 

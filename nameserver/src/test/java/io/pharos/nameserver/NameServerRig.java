@@ -37,8 +37,12 @@ final class NameServerRig implements AutoCloseable {
     }
 
     NameServer start() throws Exception {
+        return start(Clock.system());
+    }
+
+    NameServer start(Clock clock) throws Exception {
         NameServer started =
-                NameServer.start(NameServerConfig.reader().flags(settings).build(), Clock.system());
+                NameServer.start(NameServerConfig.reader().flags(settings).build(), clock);
         server = started;
         return started;
     }
