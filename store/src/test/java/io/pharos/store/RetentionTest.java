@@ -225,6 +225,33 @@ class RetentionTest {
     }
 
     @Test
+    void fillingDiskDeletesDisplacedSegmentsBeforeTheLog() throws Exception {
+        try (MessageStore store = open()) {
+            fill(store);
+            store.log().fence("slave");
+            store.log().clear();
+            store.log().fence(null);
+            fill(store);
+            Path displaced;
+            try (Stream<Path> logs = Files.list(directory.resolve("commitlog-displaced"))) {
+                displaced = logs.findFirst().orElseThrow();
+            }
+            long log = lastSegment(store);
+            DiskSpace.Use crowded = new DiskSpace.Use(log * 86 / 10, log * 14 / 10);
+
+            disks = path -> count(displaced) > 0 ? crowded : use;
+            await().until(() -> count(displaced) == 0);
+            awaitDiskChecks();
+            assertThat(store.logStart())
+                    .as("the displaced segments freed enough")
+                    .isZero();
+
+            use = crowded;
+            awaitStart(store, log);
+        }
+    }
+
+    @Test
     void badBlockDoesNotPreventDeletion() throws Exception {
         BadBlockDisk disk = new BadBlockDisk();
         StoreSettings settings = StoreRig.settings(disk.wrapPath(directory));

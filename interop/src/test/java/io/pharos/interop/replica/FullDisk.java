@@ -23,6 +23,11 @@ enum FullDisk implements Fault {
             long size = crowded.usedBytes() + 256 * MIB;
             crowded.resize(size);
             crowded.fill(size * 88 / 100 - crowded.usedBytes());
+            // The slave first deletes the logs that earlier faults made it move aside, so the disk shrinks with them.
+            Inspector.eventually("retention on " + slave).until(() -> {
+                crowded.resize(crowded.usedBytes() * 100 / 88);
+                return cluster.logStart(slave) > start;
+            });
             Inspector.eventually("doctor's finding of the short log")
                     .untilAsserted(() -> assertThat(new Doctor(cluster.inspector.client).examine())
                             .anyMatch(finding -> finding.subject().endsWith(slave.address())
