@@ -10,7 +10,7 @@ import io.pharos.protocol.frame.ResponseCode;
 
 /**
  * Limits the memory that heartbeat data uses, in total and per host. Heartbeats that are each within their own limits
- * could together exhaust the heap. Guarded by the lock of {@link Clients}.
+ * could together exhaust the heap. Guarded by the lock of {@link Memberships}.
  */
 final class HeartbeatQuota {
     // Measured heap sizes in bytes, rounded up, without the strings.

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client on one connection. Its memberships change under the lock of {@link Clients}, and any thread may read them.
+ * One client on one connection. Its memberships change under the lock of {@link Memberships}, and any thread may read them.
  * Its liveness is tracked by the single thread of {@link ClientFailureDetector}.
  */
 final class Session {

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of each connection; one connection may carry several. Changes are guarded by the lock of {@link Clients}.
+ * The clients of each connection; one connection may carry several. Changes are guarded by the lock of {@link Memberships}.
  * Any thread may read without blocking.
  */
 final class Sessions {
