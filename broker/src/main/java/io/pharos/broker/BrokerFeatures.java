@@ -113,7 +113,8 @@ final class BrokerFeatures {
     }
 
     private Consumers addClientsAndPulls(State state) throws IOException {
-        var nameServers = features.add(new RegistrationFeature(context, store, state.topics, access))
+        var nameServers = features.add(
+                        new RegistrationFeature(context, store, state.topics, access, threads.registration()))
                 .nameServers();
         var clients = features.add(new ClientsFeature(
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
@@ -136,7 +137,8 @@ final class BrokerFeatures {
     }
 
     private Sends addSends(State state, Consumers consumers) {
-        var timers = features.add(new TimersFeature(context, storage, state.topics, threads.lookups()));
+        var timers =
+                features.add(new TimersFeature(context, storage, state.topics, threads.lookups(), threads.merging()));
         var transactions = features.add(new TransactionsFeature(
                 context,
                 storage,
@@ -228,7 +230,8 @@ final class BrokerFeatures {
                 state.offsets.table(),
                 consumers.nameServers,
                 () -> consumers.clients.registry().size() > 0,
-                access));
+                access,
+                threads.replication()));
         features.add(new QuotaFeature(context, storage, state.topics, state.groups, frontEnds));
         features.add(new SettingsFeature(context, storage.state(), consumers.nameServers, replication));
     }

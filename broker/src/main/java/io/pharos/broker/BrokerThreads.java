@@ -5,6 +5,8 @@ import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.TierKeys;
+import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.replica.internal.feature.ReplicationFeature;
 import io.pharos.broker.tier.internal.feature.TierFeature;
 import io.pharos.protocol.broker.BrokerRequests;
 import io.pharos.remoting.BindFailed;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The threads and services that start before the rest of a broker and stop after it. Features close {@code state},
- * {@code lite}, {@code retention} and {@code tier} earlier, each at its stage of a stop.
+ * {@code lite}, {@code retention}, {@code tier}, {@code registration} and {@code replication} earlier, each at its stage of a stop.
  *
  * @param timer runs short tasks: call timeouts, long polls and the client registry
  * @param delaying runs scheduled work
@@ -37,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * @param lite serves lite topics, and reads their index
  * @param retention advances the minimum offsets of topics
  * @param tier writes to the second tier, and reads from it
+ * @param registration registers with the name servers, and resolves their names
+ * @param replication streams the log, and changes the broker's role
  * @param admin serves admin requests, which may take long
  * @param creating creates the topics and groups that a first message or heartbeat waits for
  * @param lookups runs single disk lookups for clients: offsets by time, messages that consumers send back
@@ -55,6 +59,8 @@ record BrokerThreads(
         EventLoop lite,
         EventLoop retention,
         TierFeature.Threads tier,
+        NameServers.Threads registration,
+        ReplicationFeature.Threads replication,
         WorkerPool admin,
         WorkerPool creating,
         WorkerPool lookups,
@@ -68,6 +74,12 @@ record BrokerThreads(
     private static final int POOL_THREADS = 2;
     private static final int POOL_QUEUE = 10_000;
     private static final int READING_THREADS = 4;
+    private static final int REPLICATION_IO_THREADS = 4;
+    private static final int REPLICATION_IO_QUEUE = 64;
+    private static final int NAME_LOOKUP_QUEUE = 16;
+
+    /** Several threads, so that a lookup that hangs delays only a few others. */
+    private static final int NAME_LOOKUP_THREADS = 4;
 
     static BrokerThreads start(BrokerConfig config, Clock clock) throws IOException {
         EventLoop timer = new EventLoop("timer");
@@ -95,6 +107,10 @@ record BrokerThreads(
                     new EventLoop("retention"),
                     new TierFeature.Threads(
                             config.get(TierKeys.URL).isEmpty() ? null : new EventLoop("tier"), new TierPools()),
+                    new NameServers.Threads(
+                            new EventLoop("registrar"),
+                            new WorkerPool("lookup", NAME_LOOKUP_THREADS, NAME_LOOKUP_QUEUE)),
+                    replicationThreads(),
                     pool("admin"),
                     pool("creating"),
                     pool("lookups"),
@@ -110,6 +126,14 @@ record BrokerThreads(
             timer.close();
             throw failure;
         }
+    }
+
+    private static ReplicationFeature.Threads replicationThreads() {
+        return new ReplicationFeature.Threads(
+                new EventLoop("replication"),
+                new EventLoop("replication-role"),
+                new EventLoop("replication-poll"),
+                new WorkerPool("replication-io", REPLICATION_IO_THREADS, REPLICATION_IO_QUEUE));
     }
 
     /** Serves the metrics where Apache RocketMQ's Prometheus exporter would; null if that is off or cannot bind. */
@@ -152,8 +176,17 @@ record BrokerThreads(
 
     /** Gives each verification of the second tier a thread of its own. A stop does not wait for it. */
     Executor verifying() {
+        return threadPerTask("tier-verify");
+    }
+
+    /** Merges of timer runs are rare, run one at a time, and end soon after the timer table is closed. */
+    Executor merging() {
+        return threadPerTask("timer-merge");
+    }
+
+    private static Executor threadPerTask(String name) {
         return task -> {
-            Thread thread = new Thread(task, "tier-verify");
+            Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             thread.start();
         };
@@ -176,6 +209,9 @@ record BrokerThreads(
     void end() {
         stopWorkers();
         // After a failed startup, no feature may have closed these.
+        replication.close();
+        registration.loop().close();
+        registration.lookups().close();
         tier.reads().close();
         Optional.ofNullable(tier.work()).ifPresent(EventLoop::close);
         retention.close();

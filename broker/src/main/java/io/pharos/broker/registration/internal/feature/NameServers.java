@@ -34,10 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class NameServers implements AutoCloseable {
     private static final Duration UNREGISTER_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(2);
-    private static final int LOOKUPS = 16;
-
-    /** Several threads, so that a lookup that hangs delays only a few others. */
-    private static final int LOOKUP_THREADS = 4;
 
     private final NameServerCalls calls = new NameServerCalls();
     private final EventLoop loop;
@@ -48,6 +44,9 @@ public final class NameServers implements AutoCloseable {
     private boolean started;
     private volatile long epoch;
     private final boolean discoversByDns;
+
+    /** The registrar's thread, and the pool that resolves names. Closing the registration closes both. */
+    public record Threads(EventLoop loop, WorkerPool lookups) {}
 
     /**
      * Does not register before {@link #announce}.
@@ -61,6 +60,7 @@ public final class NameServers implements AutoCloseable {
             Supplier<BrokerState> state,
             Consumer<SortedMap<String, String>> orderTopics,
             @Nullable Supplier<Credential> credential,
+            Threads threads,
             Scheduler timer,
             Clock clock)
             throws IOException {
@@ -73,9 +73,8 @@ public final class NameServers implements AutoCloseable {
                 List.of(calls),
                 clock,
                 timer);
-        // Created after the steps that may fail.
-        loop = new EventLoop("registrar");
-        lookups = new WorkerPool("lookup", LOOKUP_THREADS, LOOKUPS);
+        loop = threads.loop;
+        lookups = threads.lookups;
         registrar = new Registrar(
                 config.identity(),
                 settings(config).signedWith(credential),

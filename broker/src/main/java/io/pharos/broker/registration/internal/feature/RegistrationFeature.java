@@ -31,7 +31,8 @@ public final class RegistrationFeature implements Feature {
     private final NameServers nameServers;
     private volatile int registeredPermission;
 
-    public RegistrationFeature(FeatureContext context, MessageStore store, Topics topics, AccessSetup access)
+    public RegistrationFeature(
+            FeatureContext context, MessageStore store, Topics topics, AccessSetup access, NameServers.Threads threads)
             throws IOException {
         LiveConfig config = context.config();
         timer = context.timer();
@@ -48,6 +49,7 @@ public final class RegistrationFeature implements Feature {
                 () -> new BrokerState(topics.table(), routePermission.current()),
                 new OrderedTopics(topics, context.backgroundExecutor()),
                 access.peerCredential(),
+                threads,
                 timer,
                 context.clock());
         nameServers.configure(config.get());

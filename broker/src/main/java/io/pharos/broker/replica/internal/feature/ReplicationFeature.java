@@ -72,18 +72,16 @@ public final class ReplicationFeature implements Feature {
     private static final Duration POLL = Duration.ofMillis(10);
     private static final Duration FORWARD_PERIOD = Duration.ofMillis(500);
     private static final Duration CLEANUP_PERIOD = Duration.ofSeconds(5);
-    private static final int IO_THREADS = 4;
-    private static final int IO_QUEUE = 64;
 
     final StorageFeature storage;
     final ApacheMaster.Tables tables;
     final Offsets offsets;
     final NameServers nameServers;
     final Supplier<BrokerConfig> config;
-    final EventLoop loop = new EventLoop("replication");
+    final EventLoop loop;
 
     /** Calls the master for offsets and tables. */
-    final EventLoop polling = new EventLoop("replication-poll");
+    final EventLoop polling;
 
     final ReplicaContext context;
     final LogSender sender;
@@ -91,8 +89,7 @@ public final class ReplicationFeature implements Feature {
     final SnapshotImport snapshots;
     final ReplicaLevels levels;
 
-    private final EventLoop roles = new EventLoop("replication-role");
-    private final WorkerPool io = new WorkerPool("replication-io", IO_THREADS, IO_QUEUE);
+    private final Threads threads;
     private final BooleanSupplier hasClients;
     private final Scheduler timer;
     private final Clock clock;
@@ -104,6 +101,24 @@ public final class ReplicationFeature implements Feature {
 
     private long forwardAfter = -1;
 
+    /**
+     * The threads of replication, which the feature closes when it stops.
+     *
+     * @param loop runs the log stream and the controller's protocol
+     * @param roles changes the broker's role
+     * @param polling calls the master for offsets and tables
+     * @param io reads and writes the disk
+     */
+    public record Threads(EventLoop loop, EventLoop roles, EventLoop polling, WorkerPool io) {
+        /** Stops the threads after their queued tasks. Idempotent. */
+        public void close() {
+            loop.close();
+            roles.close();
+            polling.close();
+            io.close();
+        }
+    }
+
     /** The tables are those that a slave copies from an Apache RocketMQ master. */
     public ReplicationFeature(
             FeatureContext common,
@@ -112,7 +127,8 @@ public final class ReplicationFeature implements Feature {
             Offsets offsets,
             NameServers nameServers,
             BooleanSupplier hasClients,
-            AccessSetup access)
+            AccessSetup access,
+            Threads threads)
             throws IOException {
         config = common.config();
         timer = common.timer();
@@ -123,12 +139,15 @@ public final class ReplicationFeature implements Feature {
         this.offsets = offsets;
         this.nameServers = nameServers;
         this.access = access;
+        this.threads = threads;
+        loop = threads.loop;
+        polling = threads.polling;
 
         BrokerConfig start = config.get();
         ReplicaLog log = storage.store().log();
         Path directory = start.place(BrokerKeys.STORE_PATH_ROOT_DIR).resolve("replication");
         try {
-            context = new ReplicaContext(log, loop, roles, newPeers("replica"), clock, new SecureRandom());
+            context = new ReplicaContext(log, loop, threads.roles, newPeers("replica"), clock, new SecureRandom());
             sender = new LogSender(context, Duration.ofMillis(start.get(ReplicationKeys.HA_TIMEOUT)));
             proofs = new SlaveProofs(context, this::masterAddress);
             admission = new SlaveAdmission(start, access.rules(), proofs, this::slaveRefused);
@@ -137,7 +156,7 @@ public final class ReplicationFeature implements Feature {
             boolean controlled = start.get(ReplicationKeys.CONTROLLER_MODE);
             KnownSlaves known = new KnownSlaves(directory.resolve("slaves"));
             levels = new ReplicaLevels(storage.state().level(), controlled ? slave -> {} : known::remember);
-            handlers = new MasterHandlers(start.identity().name(), loop, io, sender, export, admission, levels);
+            handlers = new MasterHandlers(start.identity().name(), loop, threads.io, sender, export, admission, levels);
             mode = controlled ? new ControlledRole(this, directory) : new FixedRole(this, known);
         } catch (IOException | RuntimeException failure) {
             endThreads();
@@ -310,9 +329,6 @@ public final class ReplicationFeature implements Feature {
     private void endThreads() {
         // First, so that no thread waits for a response.
         clients.forEach(RemotingClient::close);
-        loop.close();
-        roles.close();
-        polling.close();
-        io.close();
+        threads.close();
     }
 }

@@ -57,7 +57,8 @@ public final class TimersFeature implements Feature {
     private final TimerDelivery delivery;
     private volatile TimerSettings settings;
 
-    public TimersFeature(FeatureContext context, StorageFeature storage, Topics topics, Executor lookups) {
+    public TimersFeature(
+            FeatureContext context, StorageFeature storage, Topics topics, Executor lookups, Executor merging) {
         LiveConfig config = context.config();
         timer = context.timer();
         clock = context.clock();
@@ -70,7 +71,7 @@ public final class TimersFeature implements Feature {
         Parking parking = new Parking(store, topics);
         pending = new TimerTable(
                 store.settings().root().resolve("timers"),
-                TimersFeature::startMerge,
+                merging,
                 visitor -> ApacheTimers.replay(store, visitor),
                 logLimiter);
         timers = new Timers(pending, parking, storage.state(), () -> settings, lookups, clock);
@@ -84,13 +85,6 @@ public final class TimersFeature implements Feature {
                 config.get(BrokerKeys.TIMER_STOP_DEQUEUE),
                 config.get(BrokerKeys.TIMER_MAX_DELAY_SEC),
                 config.get(BrokerKeys.RECALL_MESSAGE_ENABLE));
-    }
-
-    /** Merges are rare, run one at a time, and end soon after the timer table is closed. */
-    private static void startMerge(Runnable merge) {
-        Thread thread = new Thread(merge, "timer-merge");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     @Override
