@@ -198,7 +198,13 @@ public final class Clients {
         return sessions.on(connectionId).stream().anyMatch(session -> session.isEvicted);
     }
 
-    /** The newest connection of a client, whether it consumes or produces; null when it has none. */
+    /**
+     * The newest connection of a client, whether it consumes or produces; null when it has none.
+     *
+     * @deprecated a client id may have several connections, and the broker no longer calls this method
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public @Nullable Connection connectionOf(String clientId) {
         return connectionsOf(clientId).stream().reduce((older, newer) -> newer).orElse(null);
     }

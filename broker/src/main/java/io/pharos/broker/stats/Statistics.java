@@ -204,7 +204,12 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         void of(String topic, @Nullable String group, long messages, long bytes);
     }
 
-    /** Visits the totals of stored messages, by topic. */
+    /**
+     * Visits the totals of stored messages, by topic.
+     *
+     * @deprecated the broker no longer calls this method
+     */
+    @Deprecated
     public void eachTopic(Totals totals) {
         topics.forEach((topic, traffic) -> totals.of(topic, null, traffic.messages.sum(), traffic.bytes.sum()));
     }
@@ -214,7 +219,12 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         groups.forEach((key, traffic) -> totals.of(key.topic, key.group, traffic.messages.sum(), traffic.bytes.sum()));
     }
 
-    /** Visits the number of dead letters since startup, by group. */
+    /**
+     * Visits the number of dead letters since startup, by group.
+     *
+     * @deprecated use {@link #eachDeadByTopic}
+     */
+    @Deprecated
     public void eachDead(BiConsumer<String, Long> totals) {
         Map<String, Long> byGroup = new HashMap<>();
         dead.forEach((key, count) -> byGroup.merge(key.group, count.sum(), Long::sum));

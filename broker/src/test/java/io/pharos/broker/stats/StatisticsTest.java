@@ -66,6 +66,7 @@ class StatisticsTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void unknownGroupsHaveNoCounters() {
         statistics.given("made-up", "T", 0, 2, 10);
         statistics.sentBack("made-up", "T", true);

@@ -78,6 +78,7 @@ class RegistrationProperties {
     }
 
     @Property(tries = 100)
+    @SuppressWarnings("deprecation")
     void apacheReadsOurLegacyForm(@ForAll("registrations") Registration registration) {
         byte[] body = RegistrationCodec.encodeLegacy(registration);
 

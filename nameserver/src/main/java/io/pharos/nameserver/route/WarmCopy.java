@@ -114,7 +114,12 @@ public final class WarmCopy {
         pauseUntilNanos = end + PAUSE_FACTOR * (end - now);
     }
 
-    /** Wall-clock time of the last success; -1 before the first. */
+    /**
+     * Wall-clock time of the last success; -1 before the first.
+     *
+     * @deprecated use {@link #age}
+     */
+    @Deprecated
     public long savedAtMillis() {
         return savedAtMillis;
     }

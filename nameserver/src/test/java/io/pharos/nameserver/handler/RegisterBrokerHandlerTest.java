@@ -94,6 +94,7 @@ class RegisterBrokerHandlerTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void everyBodyEncodingIsRecognized() {
         RegisterBroker request = master("a");
         byte[] deflated = RegistrationCodec.encodeDeflated(registration(topics("deflated")), false);

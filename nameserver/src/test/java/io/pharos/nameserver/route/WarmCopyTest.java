@@ -203,6 +203,7 @@ class WarmCopyTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void unchangedRoutesAreNotWrittenAgain() throws IOException {
         WarmCopy copy = new WarmCopy(before.routes, file(), before.clock);
         before.register(a, topics(1, "orders"), 1);

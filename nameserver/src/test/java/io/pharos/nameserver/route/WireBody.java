@@ -30,6 +30,7 @@ record WireBody(Form form, ByteBuffer bytes) {
      *
      * @param millis the timestamp that an Apache RocketMQ broker puts into the plain form
      */
+    @SuppressWarnings("deprecation")
     static WireBody of(Form form, Registration registration, long millis) {
         byte[] bytes = switch (form) {
             case PLAIN -> RegistrationCodec.encodePlain(registration, millis);

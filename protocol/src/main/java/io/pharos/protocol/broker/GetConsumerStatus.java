@@ -20,7 +20,12 @@ public record GetConsumerStatus(String topic, String group) implements Request {
     public static final RequestSpec<GetConsumerStatus> SPEC =
             new RequestSpec<>(221, "GET_CONSUMER_STATUS_FROM_CLIENT", GetConsumerStatus::decode);
 
-    /** The liveness probe. No client has a group of this name, so it only triggers a response. */
+    /**
+     * The liveness probe. No client has a group of this name, so it only triggers a response.
+     *
+     * @deprecated brokers probe with {@link GetConsumerRunningInfo}
+     */
+    @Deprecated
     public static final GetConsumerStatus SIGN_OF_LIFE = new GetConsumerStatus("-", "-");
 
     private static GetConsumerStatus decode(Command command) {

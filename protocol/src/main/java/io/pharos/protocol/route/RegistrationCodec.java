@@ -78,7 +78,12 @@ public final class RegistrationCodec {
         });
     }
 
-    /** Writes the form of peers before 3.0.11, which carries neither mappings nor filter servers. */
+    /**
+     * Writes the form of peers before 3.0.11, which carries neither mappings nor filter servers.
+     *
+     * @deprecated Pharos only reads this form; use {@link #encodePlain}
+     */
+    @Deprecated
     public static byte[] encodeLegacy(Registration registration) {
         return Json.write(json -> {
             json.writeStartObject();

@@ -39,6 +39,7 @@ class BodyProperties {
     }
 
     @Property(tries = 100)
+    @SuppressWarnings("deprecation")
     void legacyRegistrationsRoundTripWithoutMappingsAndFilters(@ForAll("registrations") Registration registration) {
         byte[] body = RegistrationCodec.encodeLegacy(registration);
         assertThat(RegistrationCodec.decode(0, true, ByteBuffer.wrap(body)))
@@ -138,6 +139,7 @@ class BodyProperties {
     }
 
     @Provide
+    @SuppressWarnings("deprecation")
     Arbitrary<byte[]> bodies() {
         return Arbitraries.oneOf(
                 Bodies.registrations().map(registration -> RegistrationCodec.encodePlain(registration, 1)),
