@@ -14,6 +14,12 @@
   <description>Resolves the jars of Error Prone and NullAway for suite/static-checks.</description>
 
   <dependencies>
+    <!-- The parent makes this a provided dependency, but Error Prone needs it to run. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>compile</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
