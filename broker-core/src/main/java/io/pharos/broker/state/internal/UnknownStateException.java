@@ -11,7 +11,7 @@ public final class UnknownStateException extends RuntimeException {
     }
 
     /** For a record whose first field has a value that its component does not know. */
-    public static UnknownStateException ofKind(String subject, int kind) {
+    public static UnknownStateException ofKind(String subject, Object kind) {
         return new UnknownStateException(
                 "the commit log has a " + subject + " record of the unknown kind " + kind + "; upgrade this broker");
     }

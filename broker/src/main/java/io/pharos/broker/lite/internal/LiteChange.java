@@ -1,7 +1,7 @@
 package io.pharos.broker.lite.internal;
 
-import io.pharos.broker.pop.internal.Decoder;
-import io.pharos.broker.pop.internal.Encoder;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.UnknownStateException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,9 +37,7 @@ sealed interface LiteChange {
             case Unsubscribe.KIND -> new Unsubscribe(Client.read(in), readNames(in), in.number() != 0);
             case Expire.KIND -> new Expire(in.text(), readName(in), in.number());
             case Forget.KIND -> new Forget(in.text(), in.text());
-            default ->
-                throw new UnknownStateException(
-                        "the commit log has a lite topic record of the unknown kind " + kind + "; upgrade this broker");
+            default -> throw UnknownStateException.ofKind("lite topic", kind);
         };
     }
 
@@ -281,7 +279,7 @@ sealed interface LiteChange {
             return Stream.of(values())
                     .filter(claim -> claim.number == number)
                     .findFirst()
-                    .orElseThrow();
+                    .orElseThrow(() -> UnknownStateException.ofKind("lite subscription", number));
         }
     }
 

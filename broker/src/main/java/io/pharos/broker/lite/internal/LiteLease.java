@@ -1,7 +1,7 @@
 package io.pharos.broker.lite.internal;
 
-import io.pharos.broker.pop.internal.Decoder;
-import io.pharos.broker.pop.internal.Encoder;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

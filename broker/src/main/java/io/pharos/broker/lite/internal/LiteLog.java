@@ -1,9 +1,11 @@
 package io.pharos.broker.lite.internal;
 
-import io.pharos.broker.pop.internal.BatchingLog;
-import io.pharos.broker.pop.internal.Decoder;
-import io.pharos.broker.pop.internal.Encoder;
+import io.pharos.broker.state.internal.BatchingLog;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.StateFiles;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.message.MessageProperties;
@@ -12,13 +14,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,13 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link LiteState} from the log: from the messages of lite topics, and from its own records. Thread-safe. */
 final class LiteLog extends BatchingLog<LiteChange> {
     private static final int FEATURE_LEVEL = 2;
-    private static final int FORMAT = 1;
+    private static final SnapshotFormat FORMAT = SnapshotFormat.varintVersioned("lite topics", 1);
 
     private final LiteState state;
 
@@ -111,19 +108,14 @@ final class LiteLog extends BatchingLog<LiteChange> {
     }
 
     private static Snapshot encoded(List<ParentSnapshot> parents) {
-        return Snapshot.streamed(out -> {
-            out.write(new Encoder().number(FORMAT).toBytes());
-            for (ParentSnapshot parent : parents) {
-                parent.write(out);
-            }
-        });
+        return FORMAT.snapshot(out -> parents.forEach(parent -> parent.write(out)));
     }
 
     @Override
     public Snapshot snapshot() throws IOException {
         List<ParentSnapshot> parents = capture();
         // Listed now, so that it has no file of a later message.
-        Set<Path> obsolete = new HashSet<>(indexFilesIn(state.directory()));
+        Set<Path> obsolete = new HashSet<>(StateFiles.list(state.directory(), IndexFiles.PREFIX));
         parents.forEach(parent -> parent.segments().forEach(obsolete::remove));
         return new Snapshot() {
             @Override
@@ -168,34 +160,18 @@ final class LiteLog extends BatchingLog<LiteChange> {
             if (files != null) {
                 long from = Math.max(parent.firstEntry(), flushed.getOrDefault(files.id(), 0L));
                 for (Path file : ParentSnapshot.segments(files, Math.min(from, parent.endEntry()), parent.endEntry())) {
-                    fsync(file);
+                    StateFiles.fsync(file);
                     changed = true;
                 }
                 ends.put(files.id(), parent.endEntry());
             }
         }
         if (changed) {
-            fsync(state.directory());
-            fsync(state.directory().resolve(".."));
+            StateFiles.fsync(state.directory());
+            StateFiles.fsync(state.directory().resolve(".."));
         }
         flushed.clear();
         flushed.putAll(ends);
-    }
-
-    private static void fsync(Path path) throws IOException {
-        try (FileChannel file = FileChannel.open(path)) {
-            file.force(true);
-        }
-    }
-
-    private static List<Path> indexFilesIn(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> String.valueOf(file.getFileName()).startsWith(IndexFiles.PREFIX))
-                    .toList();
-        }
     }
 
     /** Full segments do not change, so they are linked. */
@@ -204,22 +180,14 @@ final class LiteLog extends BatchingLog<LiteChange> {
         List<ParentSnapshot> parents = capture();
         for (ParentSnapshot parent : parents) {
             for (Path file : parent.segments()) {
-                Path target = directory.resolve(file.getFileName());
-                if (Files.size(file) < (long) IndexFiles.SEGMENT_ENTRIES * IndexEntry.BYTES || !link(target, file)) {
-                    Files.copy(file, target);
+                if (Files.size(file) < (long) IndexFiles.SEGMENT_ENTRIES * IndexEntry.BYTES) {
+                    Files.copy(file, directory.resolve(file.getFileName()));
+                } else {
+                    StateFiles.linkOrCopy(file, directory);
                 }
             }
         }
         return encoded(parents);
-    }
-
-    private static boolean link(Path link, Path file) {
-        try {
-            Files.createLink(link, file);
-            return true;
-        } catch (IOException | UnsupportedOperationException unsupported) {
-            return false;
-        }
     }
 
     @Override
@@ -230,38 +198,24 @@ final class LiteLog extends BatchingLog<LiteChange> {
     @Override
     public void installFrom(InputStream snapshot, Path directory) throws IOException {
         synchronized (state) {
-            for (Path file : indexFilesIn(directory)) {
-                Files.createDirectories(state.directory());
-                Files.move(file, state.directory().resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-            }
+            StateFiles.moveAll(directory, IndexFiles.PREFIX, state.directory());
             restoreFrom(snapshot);
         }
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) throws IOException {
-        restoreFrom(new ByteArrayInputStream(
-                snapshot == null ? new Encoder().number(FORMAT).toBytes() : snapshot));
+    public SnapshotFormat format() {
+        return FORMAT;
     }
 
     @Override
-    public void restoreFrom(InputStream snapshot) throws IOException {
+    public void load(@Nullable Decoder in) throws IOException {
         synchronized (state) {
             List.copyOf(state.parents().keySet()).forEach(state::remove);
             flushed.clear();
-            try {
-                Decoder in = new Decoder(snapshot);
-                if (in.number() != FORMAT) {
-                    throw new IOException("the snapshot of lite topics has an unknown format; upgrade this broker");
-                }
-                while (in.hasMore()) {
-                    Parent parent = ParentSnapshot.read(in, state.directory());
-                    state.parents().put(parent.topic, parent);
-                }
-            } catch (BufferUnderflowException truncated) {
-                throw new IOException("the snapshot of lite topics is truncated", truncated);
-            } catch (UncheckedIOException failure) {
-                throw failure.getCause();
+            while (in != null && in.hasMore()) {
+                Parent parent = ParentSnapshot.read(in, state.directory());
+                state.parents().put(parent.topic, parent);
             }
             state.recount();
         }

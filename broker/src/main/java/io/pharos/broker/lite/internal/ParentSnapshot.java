@@ -1,9 +1,8 @@
 package io.pharos.broker.lite.internal;
 
-import io.pharos.broker.pop.internal.Decoder;
-import io.pharos.broker.pop.internal.Encoder;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 record ParentSnapshot(
         String topic, @Nullable IndexFiles files, long firstEntry, long endEntry, NameTable names, List<Group> groups) {
-    private static final int CHUNK_BYTES = 32 * 1024;
-
     /** {@code subscriptions} has the names of each client. */
     record Group(String name, GroupCursors cursors, Map<String, List<String>> subscriptions) {}
 
@@ -60,25 +57,24 @@ record ParentSnapshot(
     }
 
     /** The groups with their subscriptions, then each name with the progress of the groups that have read it. */
-    void write(OutputStream stream) throws IOException {
-        Encoder out = new Encoder().text(topic).number(files == null ? -1 : files.id());
+    void write(Encoder out) {
+        out.text(topic).number(files == null ? -1 : files.id());
         out.number(firstEntry).number(endEntry).number(groups.size());
         for (Group group : groups) {
             out.text(group.name).number(group.subscriptions.size());
             for (Map.Entry<String, List<String>> client : group.subscriptions.entrySet()) {
-                out = drain(LiteChange.writeNames(out.text(client.getKey()), client.getValue()), stream);
+                LiteChange.writeNames(out.text(client.getKey()), client.getValue());
             }
         }
         out.number(names.size());
         for (int id = 0; id < names.idLimit(); id++) {
             if (names.has(id)) {
-                out = drain(writeName(out, id), stream);
+                writeName(out, id);
             }
         }
-        stream.write(out.toBytes());
     }
 
-    private Encoder writeName(Encoder out, int id) {
+    private void writeName(Encoder out, int id) {
         out.text(names.name(id))
                 .number(names.generation(id))
                 .number(names.tail(id))
@@ -94,15 +90,7 @@ record ParentSnapshot(
                 }
             }
         }
-        return out.number(-1);
-    }
-
-    private static Encoder drain(Encoder out, OutputStream stream) throws IOException {
-        if (out.size() < CHUNK_BYTES) {
-            return out;
-        }
-        stream.write(out.toBytes());
-        return new Encoder();
+        out.number(-1);
     }
 
     /** Reads what {@link #write} wrote. The directory must have its index files. */

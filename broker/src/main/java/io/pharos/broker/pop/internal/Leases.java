@@ -1,5 +1,7 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

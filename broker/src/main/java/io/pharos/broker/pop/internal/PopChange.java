@@ -1,5 +1,7 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.UnknownStateException;
 import java.util.List;
 
@@ -20,11 +22,12 @@ sealed interface PopChange {
     static PopChange read(Decoder in) {
         int kind = (int) in.number();
         return switch (kind) {
-            case SEEK -> new Seek(in.queue(), in.number());
-            case DELIVER -> new Deliver(in.queue(), in.number(), in.number(), in.numbers(), Terms.read(in));
-            case REDELIVER -> new Redeliver(in.queue(), in.numbers(), in.number(), in.number() != 0, Terms.read(in));
-            case ACK -> new Ack(in.queue(), in.numbers(), in.number());
-            case EXTEND -> new Extend(in.queue(), in.number(), in.number(), in.number(), in.number() != 0);
+            case SEEK -> new Seek(GroupQueue.read(in), in.number());
+            case DELIVER -> new Deliver(GroupQueue.read(in), in.number(), in.number(), in.numbers(), Terms.read(in));
+            case REDELIVER ->
+                new Redeliver(GroupQueue.read(in), in.numbers(), in.number(), in.number() != 0, Terms.read(in));
+            case ACK -> new Ack(GroupQueue.read(in), in.numbers(), in.number());
+            case EXTEND -> new Extend(GroupQueue.read(in), in.number(), in.number(), in.number(), in.number() != 0);
             case FORGET -> new Forget(in.text(), in.text());
             default -> throw UnknownStateException.ofKind("pop", kind);
         };
@@ -60,7 +63,7 @@ sealed interface PopChange {
     record Seek(GroupQueue queue, long offset) implements PopChange {
         @Override
         public void write(Encoder out) {
-            out.number(SEEK).queue(queue).number(offset);
+            queue.write(out.number(SEEK)).number(offset);
         }
     }
 
@@ -68,7 +71,7 @@ sealed interface PopChange {
     record Deliver(GroupQueue queue, long from, long to, List<Long> offsets, Terms terms) implements OfQueue {
         @Override
         public void write(Encoder out) {
-            terms.write(out.number(DELIVER).queue(queue).number(from).number(to).numbers(offsets));
+            terms.write(queue.write(out.number(DELIVER)).number(from).number(to).numbers(offsets));
         }
 
         @Override
@@ -86,7 +89,7 @@ sealed interface PopChange {
             implements OfQueue {
         @Override
         public void write(Encoder out) {
-            out.number(REDELIVER).queue(queue).numbers(offsets).number(nowMillis);
+            queue.write(out.number(REDELIVER)).numbers(offsets).number(nowMillis);
             terms.write(out.number(repeated ? 1 : 0));
         }
 
@@ -100,7 +103,7 @@ sealed interface PopChange {
     record Ack(GroupQueue queue, List<Long> offsets, long popTime) implements OfQueue {
         @Override
         public void write(Encoder out) {
-            out.number(ACK).queue(queue).numbers(offsets).number(popTime);
+            queue.write(out.number(ACK)).numbers(offsets).number(popTime);
         }
 
         @Override
@@ -117,7 +120,7 @@ sealed interface PopChange {
     record Extend(GroupQueue queue, long offset, long popTime, long visibleAt, boolean suspend) implements OfQueue {
         @Override
         public void write(Encoder out) {
-            out.number(EXTEND).queue(queue).number(offset).number(popTime);
+            queue.write(out.number(EXTEND)).number(offset).number(popTime);
             out.number(visibleAt).number(suspend ? 1 : 0);
         }
 

@@ -1,10 +1,10 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.state.internal.BatchingLog;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the pop state to the state log. Thread-safe. */
@@ -42,18 +42,13 @@ final class PopLog extends BatchingLog<PopChange> {
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) throws IOException {
-        state.restore(snapshot == null ? null : new ByteArrayInputStream(snapshot));
+    public SnapshotFormat format() {
+        return PopState.FORMAT;
     }
 
     @Override
-    public void restoreFrom(InputStream snapshot) throws IOException {
-        state.restore(snapshot);
-    }
-
-    @Override
-    public void installFrom(InputStream snapshot, Path directory) throws IOException {
-        state.restore(snapshot);
+    public void load(@Nullable Decoder in) {
+        state.load(in);
     }
 
     @Override

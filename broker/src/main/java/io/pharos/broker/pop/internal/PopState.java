@@ -1,11 +1,10 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.store.QueueName;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The confirmed pop state of all groups. One thread at a time applies changes; any thread reads. */
 final class PopState {
-    private static final int FORMAT = 1;
+    static final SnapshotFormat FORMAT = SnapshotFormat.varintVersioned("pop", 1);
 
     private final Map<GroupTopic, Map<Integer, PopQueue>> queues = new ConcurrentHashMap<>();
     private final AtomicLong leaseCount = new AtomicLong();
@@ -112,33 +111,15 @@ final class PopState {
             queue.write(leases);
             captured.add(Map.entry(key.queue(queueId), leases.toBytes()));
         }));
-        return StateComponent.Snapshot.streamed(out -> {
-            out.write(new Encoder().number(FORMAT).toBytes());
-            for (Map.Entry<GroupQueue, byte[]> queue : captured) {
-                out.write(new Encoder().queue(queue.getKey()).toBytes());
-                out.write(queue.getValue());
-            }
-        });
+        return FORMAT.snapshot(
+                out -> captured.forEach(queue -> queue.getKey().write(out).raw(queue.getValue())));
     }
 
     /** Replaces all state with a {@link #snapshot}, or with nothing. */
-    void restore(@Nullable InputStream snapshot) throws IOException {
+    void load(@Nullable Decoder in) {
         remove(key -> true);
-        if (snapshot == null) {
-            return;
-        }
-        try {
-            Decoder in = new Decoder(snapshot);
-            if (in.number() != FORMAT) {
-                throw new IOException("the pop snapshot has an unknown format; use the version that wrote it");
-            }
-            while (in.hasMore()) {
-                put(in.queue(), PopQueue.read(in));
-            }
-        } catch (BufferUnderflowException truncated) {
-            throw new IOException("the pop snapshot is truncated", truncated);
-        } catch (UncheckedIOException failure) {
-            throw failure.getCause();
+        while (in != null && in.hasMore()) {
+            put(GroupQueue.read(in), PopQueue.read(in));
         }
     }
 

@@ -2,6 +2,8 @@ package io.pharos.broker.pop.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;

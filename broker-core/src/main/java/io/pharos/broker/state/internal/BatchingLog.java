@@ -1,7 +1,6 @@
-package io.pharos.broker.pop.internal;
+package io.pharos.broker.state.internal;
 
-import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.StateWriter;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import java.nio.ByteBuffer;
@@ -20,15 +19,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> a change
  */
-public abstract class BatchingLog<C> implements StateComponent {
+public abstract class BatchingLog<C> implements EncodedComponent {
     private static final int MAX_QUEUED_CHANGES = 50_000;
     private static final int RECORD_BYTES = 16 * 1024;
 
     private final StateWriter writer;
+
+    @GuardedBy("this")
     private final Deque<Submitted<C>> queued = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private boolean writing;
 
     /** Random at first, so that a record of an earlier master or process is never mistaken for the one in flight. */
+    @GuardedBy("this")
     private long nextBatchId = ThreadLocalRandom.current().nextLong();
 
     private volatile @Nullable Batch<C> inFlight;
