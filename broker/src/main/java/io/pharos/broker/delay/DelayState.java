@@ -1,5 +1,7 @@
 package io.pharos.broker.delay;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
@@ -57,11 +59,8 @@ final class DelayState implements StateComponent {
     }
 
     CompletableFuture<?> skipTo(DelayLevel level, long offset) {
-        byte[] change = ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
-                .putInt(level.number)
-                .putLong(offset)
-                .array();
-        return writer.commit(this, change);
+        return writer.commit(
+                this, new Encoder().int32(level.number).int64(offset).toBytes());
     }
 
     @Override
@@ -85,7 +84,8 @@ final class DelayState implements StateComponent {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        advance(change.getInt(), change.getLong());
+        Decoder in = new Decoder(change);
+        advance(in.int32(), in.int64());
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.pharos.broker.group;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.TableChange;
-import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.GroupConfig;
@@ -156,8 +156,7 @@ final class GroupState implements StateComponent {
 
     @Override
     public void apply(ByteBuffer record, long offset) {
-        UnknownStateException.requireKnown("group", record.get(record.position()), 0);
-        TableChange change = TableChange.decode(record);
+        TableChange change = TableChange.read(new Decoder(record), "group", 0);
         GroupTable changed = GroupTable.decode(change.document());
         change(new Delta(changed.groups(), changed.forbidden(), change.names()));
     }

@@ -2,9 +2,10 @@ package io.pharos.broker.offset;
 
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
 import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.state.internal.TableChange;
-import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.route.DataVersion;
 import java.io.IOException;
@@ -237,13 +238,18 @@ final class OffsetState implements ReplicatedOffsets {
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) {
+    public void restore(byte @Nullable [] snapshot) throws IOException {
         if (snapshot != null) {
-            for (String name : TableChange.decode(ByteBuffer.wrap(snapshot)).names()) {
-                GroupTopic key = GroupTopic.of(name);
-                if (key != null) {
-                    local.add(key);
-                }
+            SnapshotFormat.unversioned("consumer offsets").read(snapshot, this::loadLocalKeys);
+        }
+    }
+
+    private void loadLocalKeys(Decoder in) {
+        int unusedKind = in.int8();
+        for (String name : TableChange.readNames(in)) {
+            GroupTopic key = GroupTopic.of(name);
+            if (key != null) {
+                local.add(key);
             }
         }
     }
@@ -260,14 +266,15 @@ final class OffsetState implements ReplicatedOffsets {
             if (master) {
                 keys.addAll(unreplicated());
             }
-            return TableChange.encode(0, keys.stream().map(GroupTopic::key).toList(), new byte[0]);
+            return TableChange.encode(
+                    COMMITS, keys.stream().map(GroupTopic::key).toList(), new byte[0]);
         };
     }
 
     @Override
     public void apply(ByteBuffer record, long offset) {
-        UnknownStateException.requireKnown(
-                "consumer offset", record.get(record.position()), COMMITS, REPLACEMENT, DELETE_TOPIC, DELETE_GROUP);
+        TableChange change = TableChange.read(
+                new Decoder(record), "consumer offset", COMMITS, REPLACEMENT, DELETE_TOPIC, DELETE_GROUP);
         if (master) {
             Runnable own = onApply.isEmpty() ? null : onApply.remove(record);
             if (own != null) {
@@ -276,7 +283,6 @@ final class OffsetState implements ReplicatedOffsets {
             }
             return;
         }
-        TableChange change = TableChange.decode(record);
         switch (change.kind()) {
             case DELETE_TOPIC -> change.names().forEach(table::removeTopic);
             case DELETE_GROUP -> change.names().forEach(table::removeGroup);

@@ -1,9 +1,9 @@
 package io.pharos.broker.topic;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.TableChange;
-import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.TopicTable;
@@ -180,8 +180,7 @@ final class TopicState implements StateComponent {
 
     @Override
     public void apply(ByteBuffer record, long offset) {
-        UnknownStateException.requireKnown("topic", record.get(record.position()), 0);
-        TableChange change = TableChange.decode(record);
+        TableChange change = TableChange.read(new Decoder(record), "topic", 0);
         change(TopicTable.decode(change.document()).topics(), change.names());
         change.names().forEach(topic -> deletions.accept(topic, offset));
     }

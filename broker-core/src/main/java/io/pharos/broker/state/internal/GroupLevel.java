@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * The feature level that a group uses. It rises by a state record, which precedes the first record that needs the level. The
  * record and the snapshot are the level as 4 bytes. Thread-safe.
  */
-public final class GroupLevel implements StateComponent {
+public final class GroupLevel implements EncodedComponent {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLevel.class);
     private static final int FIRST_RECORDED_LEVEL = 2;
 
@@ -89,7 +89,7 @@ public final class GroupLevel implements StateComponent {
     }
 
     private static byte[] encode(int level) {
-        return ByteBuffer.allocate(Integer.BYTES).putInt(level).array();
+        return new Encoder().int32(level).toBytes();
     }
 
     @Override
@@ -103,9 +103,13 @@ public final class GroupLevel implements StateComponent {
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) throws IOException {
-        int level =
-                snapshot == null ? Build.BASE_LEVEL : ByteBuffer.wrap(snapshot).getInt();
+    public SnapshotFormat format() {
+        return SnapshotFormat.unversioned("the feature level");
+    }
+
+    @Override
+    public void load(@Nullable Decoder in) throws IOException {
+        int level = in == null ? Build.BASE_LEVEL : in.int32();
         if (level > Build.MAX_LEVEL) {
             throw new IOException(tooNew(level));
         }
@@ -120,7 +124,7 @@ public final class GroupLevel implements StateComponent {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        int level = change.getInt();
+        int level = new Decoder(change).int32();
         if (level > Build.MAX_LEVEL) {
             throw new UnknownStateException(tooNew(level));
         }

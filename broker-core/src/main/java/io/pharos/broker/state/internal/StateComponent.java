@@ -45,8 +45,16 @@ public interface StateComponent {
     /** Captures the state. No record is applied meanwhile, so leave slow work to the result. */
     Snapshot snapshot() throws IOException;
 
-    /** Applies one of its state records. The buffer is valid during the call. */
-    default void apply(ByteBuffer change, long offset) {}
+    /**
+     * Applies one of its state records. The buffer is valid during the call. A component without records knows no kind.
+     *
+     * @throws UnknownStateException for a kind that this build does not know; no later record is applied. After any
+     *     other exception, the rest of the record is logged and skipped
+     */
+    default void apply(ByteBuffer change, long offset) {
+        throw new UnknownStateException(
+                "the commit log has a " + name() + " record of an unknown kind; upgrade this broker");
+    }
 
     /**
      * Sees an ordinary record, which is valid during the call. A master skips records that it appended without the state

@@ -2,7 +2,6 @@ package io.pharos.broker.state.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -13,28 +12,21 @@ import java.util.List;
  */
 public record TableChange(int kind, List<String> names, ByteBuffer document) {
     public static byte[] encode(int kind, Collection<String> names, byte[] document) {
-        List<byte[]> encoded = names.stream()
-                .map(name -> name.getBytes(StandardCharsets.UTF_8))
-                .toList();
-        int size =
-                encoded.stream().mapToInt(name -> Integer.BYTES + name.length).sum();
-        ByteBuffer bytes = ByteBuffer.allocate(1 + Integer.BYTES + size + document.length);
-        bytes.put((byte) kind).putInt(encoded.size());
-        encoded.forEach(name -> bytes.putInt(name.length).put(name));
-        return bytes.put(document).array();
+        Encoder out = new Encoder().int8(kind);
+        out.list(names, name -> {
+            byte[] text = name.getBytes(StandardCharsets.UTF_8);
+            out.int32(text.length).raw(text);
+        });
+        return out.raw(document).toBytes();
     }
 
-    public static TableChange decode(ByteBuffer record) {
-        ByteBuffer bytes = record.slice();
-        int kind = bytes.get();
-        List<String> names = new ArrayList<>();
-        for (int left = bytes.getInt(); left > 0; left--) {
-            int length = bytes.getInt();
-            names.add(StandardCharsets.UTF_8
-                    .decode(bytes.slice(bytes.position(), length))
-                    .toString());
-            bytes.position(bytes.position() + length);
-        }
-        return new TableChange(kind, names, bytes.slice());
+    /** Reads a change of one of the known kinds. */
+    public static TableChange read(Decoder in, String subject, int... knownKinds) {
+        return new TableChange(in.kind(subject, knownKinds), readNames(in), in.rest());
+    }
+
+    /** Reads the names, which follow the kind. */
+    public static List<String> readNames(Decoder in) {
+        return in.list(() -> new String(in.raw(in.int32()), StandardCharsets.UTF_8));
     }
 }

@@ -1,7 +1,5 @@
 package io.pharos.broker.state.internal;
 
-import java.util.stream.IntStream;
-
 /** A state record was written by a newer build. Neither it nor a later record may be applied. */
 public final class UnknownStateException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -10,17 +8,9 @@ public final class UnknownStateException extends RuntimeException {
         super(message, null, false, false);
     }
 
-    /** For a record whose first field has a value that its component does not know. */
+    /** For a record whose kind its component does not know. */
     public static UnknownStateException ofKind(String subject, Object kind) {
         return new UnknownStateException(
                 "the commit log has a " + subject + " record of the unknown kind " + kind + "; upgrade this broker");
-    }
-
-    /** Throws unless a kind is among the known ones. */
-    public static int requireKnown(String subject, int kind, int... known) {
-        if (IntStream.of(known).noneMatch(each -> each == kind)) {
-            throw ofKind(subject, kind);
-        }
-        return kind;
     }
 }

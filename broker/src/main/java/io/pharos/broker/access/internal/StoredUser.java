@@ -1,14 +1,11 @@
 package io.pharos.broker.access.internal;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
-import io.pharos.protocol.internal.replication.Wire;
-import java.io.DataInput;
-import java.io.DataInputStream;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,46 +82,46 @@ record StoredUser(
     }
 
     /** Words are stored as text, so that the format does not depend on the order of an enum. */
-    void write(DataOutput out) throws IOException {
-        out.writeUTF(name);
-        out.writeBoolean(superUser);
-        out.writeBoolean(enabled);
+    void write(Encoder out) {
+        out.utf(name);
+        out.bool(superUser);
+        out.bool(enabled);
         List<StoredSecret> secrets = previous == null ? List.of(secret) : List.of(secret, previous);
-        Wire.writeList(secrets, out, (each, to) -> {
-            to.writeBoolean(each.encrypted());
-            to.writeUTF(each.text());
+        out.list(secrets, each -> {
+            out.bool(each.encrypted());
+            out.utf(each.text());
         });
-        out.writeLong(previousUntil);
-        Wire.writeList(entries, out, (entry, to) -> {
-            to.writeBoolean(entry.policy() == AclEntry.Policy.DEFAULT);
-            to.writeUTF(entry.resource().toString());
-            Wire.writeList(entry.actions(), to, (action, word) -> word.writeUTF(action.toString()));
-            Wire.writeList(entry.sourceIps(), to, (address, text) -> text.writeUTF(address));
-            to.writeBoolean(entry.allow());
+        out.int64(previousUntil);
+        out.list(entries, entry -> {
+            out.bool(entry.policy() == AclEntry.Policy.DEFAULT);
+            out.utf(entry.resource().toString());
+            out.list(entry.actions(), action -> out.utf(action.toString()));
+            out.list(entry.sourceIps(), out::utf);
+            out.bool(entry.allow());
         });
     }
 
-    static StoredUser read(DataInputStream in) throws IOException {
-        String name = in.readUTF();
-        boolean superUser = in.readBoolean();
-        boolean enabled = in.readBoolean();
-        List<StoredSecret> secrets = Wire.readList(in, from -> new StoredSecret(from.readBoolean(), from.readUTF()));
+    static StoredUser read(Decoder in) {
+        String name = in.utf();
+        boolean superUser = in.bool();
+        boolean enabled = in.bool();
+        List<StoredSecret> secrets = in.list(() -> new StoredSecret(in.bool(), in.utf()));
         return new StoredUser(
                 name,
                 superUser,
                 enabled,
                 secrets.get(0),
                 secrets.size() > 1 ? secrets.get(1) : null,
-                in.readLong(),
-                Wire.readList(in, StoredUser::readEntry));
+                in.int64(),
+                in.list(() -> readEntry(in)));
     }
 
-    private static AclEntry readEntry(DataInputStream in) throws IOException {
+    private static AclEntry readEntry(Decoder in) {
         return new AclEntry(
-                in.readBoolean() ? AclEntry.Policy.DEFAULT : AclEntry.Policy.CUSTOM,
-                AclResource.parse(in.readUTF()),
-                Set.copyOf(Wire.readList(in, from -> AclAction.parse(from.readUTF()))),
-                Wire.readList(in, DataInput::readUTF),
-                in.readBoolean());
+                in.bool() ? AclEntry.Policy.DEFAULT : AclEntry.Policy.CUSTOM,
+                AclResource.parse(in.utf()),
+                Set.copyOf(in.list(() -> AclAction.parse(in.utf()))),
+                in.list(in::utf),
+                in.bool());
     }
 }

@@ -1,18 +1,11 @@
 package io.pharos.broker.access.internal;
 
-import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.protocol.internal.access.UserDetails;
-import io.pharos.protocol.internal.replication.Wire;
-import io.pharos.protocol.json.Json;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * The replicated users. A record is a byte for its kind, and then a whole {@link StoredUser} or the name of a deleted one.
  * The snapshot is a format byte and a list of users. Thread-safe.
  */
-final class UserTable implements StateComponent {
+final class UserTable implements EncodedComponent {
     private static final Logger LOG = LoggerFactory.getLogger(UserTable.class);
     private static final int FEATURE_LEVEL = 2;
-    private static final int FORMAT = 1;
+    private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("the users", 1);
     private static final int PUT = 1;
     private static final int DELETE = 2;
 
@@ -49,17 +42,13 @@ final class UserTable implements StateComponent {
     }
 
     static byte[] put(StoredUser user) {
-        return Wire.encode(user, (same, out) -> {
-            out.writeByte(PUT);
-            same.write(out);
-        });
+        Encoder out = new Encoder().int8(PUT);
+        user.write(out);
+        return out.toBytes();
     }
 
     static byte[] delete(String name) {
-        return Wire.encode(name, (same, out) -> {
-            out.writeByte(DELETE);
-            out.writeUTF(same);
-        });
+        return new Encoder().int8(DELETE).utf(name).toBytes();
     }
 
     @Nullable
@@ -92,16 +81,8 @@ final class UserTable implements StateComponent {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        Row old;
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(Json.bytes(change)))) {
-            old = switch (in.readByte()) {
-                case PUT -> add(StoredUser.read(in), rows);
-                case DELETE -> rows.remove(in.readUTF());
-                default -> throw new UnknownStateException("a user record has an unknown kind; upgrade this broker");
-            };
-        } catch (IOException truncated) {
-            throw new UncheckedIOException(truncated);
-        }
+        Decoder in = new Decoder(change);
+        Row old = in.kind("user", PUT, DELETE) == PUT ? add(StoredUser.read(in), rows) : rows.remove(in.utf());
         retainedBytes.addAndGet(old == null ? 0 : -old.user.retainedBytes());
         onChange.run();
     }
@@ -112,20 +93,16 @@ final class UserTable implements StateComponent {
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) throws IOException {
-        restoreFrom(new ByteArrayInputStream(snapshot == null ? new byte[] {FORMAT, 0, 0, 0, 0} : snapshot));
+    public SnapshotFormat format() {
+        return FORMAT;
     }
 
     @Override
-    public void restoreFrom(InputStream snapshot) throws IOException {
-        DataInputStream in = new DataInputStream(snapshot);
-        if (in.readByte() != FORMAT) {
-            throw new IOException("the snapshot of the users has an unknown format; upgrade this broker");
-        }
+    public void load(@Nullable Decoder in) {
         Map<String, Row> restored = new ConcurrentHashMap<>();
         retainedBytes.set(0);
-        for (int left = in.readInt(); left > 0; left--) {
-            Row unused = add(StoredUser.read(in), restored);
+        for (StoredUser user : in == null ? List.<StoredUser>of() : in.list(() -> StoredUser.read(in))) {
+            Row unused = add(user, restored);
         }
         rows = restored;
         if (unreadable() > 0) {
@@ -136,21 +113,13 @@ final class UserTable implements StateComponent {
         onChange.run();
     }
 
-    @Override
-    public void installFrom(InputStream snapshot, Path directory) throws IOException {
-        restoreFrom(snapshot);
-    }
-
     /** Sorted, so that equal states have equal snapshots. */
     @Override
     public Snapshot snapshot() {
         List<Row> captured = new ArrayList<>(rows());
-        return Snapshot.streamed(stream -> {
+        return FORMAT.snapshot(out -> {
             captured.sort(Comparator.comparing(row -> row.user.name()));
-            DataOutputStream out = new DataOutputStream(stream);
-            out.writeByte(FORMAT);
-            Wire.writeList(captured, out, (row, to) -> row.user.write(to));
-            out.flush();
+            out.list(captured, row -> row.user.write(out));
         });
     }
 }

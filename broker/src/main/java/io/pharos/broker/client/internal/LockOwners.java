@@ -1,6 +1,9 @@
 package io.pharos.broker.client.internal;
 
-import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -8,12 +11,6 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Interceptor;
 import io.pharos.store.QueueName;
 import io.pharos.store.StoreRefused;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The owners of queue locks in the commit log, for the next master. Renewals are not logged. Thread-safe. */
-public final class LockOwners implements StateComponent, Interceptor {
+public final class LockOwners implements EncodedComponent, Interceptor {
     /** Real group names and client ids are far shorter. A lock with a longer one is not replicated. */
     private static final int MAX_NAME_LENGTH = 1_000;
 
@@ -95,27 +92,20 @@ public final class LockOwners implements StateComponent, Interceptor {
     }
 
     private static byte[] encode(List<Map.Entry<Lock, Optional<String>>> changes) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            for (Map.Entry<Lock, Optional<String>> change : changes) {
-                out.writeUTF(change.getKey().group);
-                out.writeUTF(change.getKey().queue.topic());
-                out.writeInt(change.getKey().queue.queueId());
-                out.writeBoolean(change.getValue().isPresent());
-                out.writeUTF(change.getValue().orElse(""));
-            }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        Encoder out = new Encoder();
+        for (Map.Entry<Lock, Optional<String>> change : changes) {
+            Lock lock = change.getKey();
+            out.utf(lock.group).utf(lock.queue.topic()).int32(lock.queue.queueId());
+            out.bool(change.getValue().isPresent()).utf(change.getValue().orElse(""));
         }
-        return bytes.toByteArray();
+        return out.toBytes();
     }
 
-    private void decode(byte[] changes) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(changes));
-        while (in.available() > 0) {
-            Lock lock = new Lock(in.readUTF(), new QueueName(in.readUTF(), in.readInt()));
-            boolean held = in.readBoolean();
-            String clientId = in.readUTF();
+    private void applyAll(Decoder in) {
+        while (in.hasMore()) {
+            Lock lock = new Lock(in.utf(), new QueueName(in.utf(), in.int32()));
+            boolean held = in.bool();
+            String clientId = in.utf();
             owners.compute(lock, (same, previous) -> held ? clientId : null);
         }
     }
@@ -127,20 +117,19 @@ public final class LockOwners implements StateComponent, Interceptor {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        byte[] bytes = new byte[change.remaining()];
-        change.slice().get(bytes);
-        try {
-            decode(bytes);
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        applyAll(new Decoder(change));
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) throws IOException {
+    public SnapshotFormat format() {
+        return SnapshotFormat.unversioned("queue locks");
+    }
+
+    @Override
+    public void load(@Nullable Decoder in) {
         owners.clear();
-        if (snapshot != null) {
-            decode(snapshot);
+        if (in != null) {
+            applyAll(in);
         }
     }
 

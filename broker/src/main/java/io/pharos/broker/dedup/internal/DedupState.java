@@ -1,16 +1,15 @@
 package io.pharos.broker.dedup.internal;
 
 import io.pharos.base.Clock;
-import io.pharos.base.FileOps;
+import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.MessageStore;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,7 +28,7 @@ public final class DedupState implements StateComponent {
     private static final Logger LOG = LoggerFactory.getLogger(DedupState.class);
 
     private static final int FEATURE_LEVEL = 2;
-    private static final int FORMAT = 1;
+    private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("deduplication", 1);
     private static final long STEP_BYTES = 8 << 20;
 
     final IdIndex index;
@@ -170,13 +169,11 @@ public final class DedupState implements StateComponent {
     public Snapshot snapshot() {
         // The gap first, so that the tables have everything before it.
         Gap missing = Objects.requireNonNullElse(gap.get(), new Gap(0, 0));
-        FileOps.Content tables = index.capture();
-        return Snapshot.streamed(stream -> {
-            DataOutputStream out = new DataOutputStream(stream);
-            out.writeByte(FORMAT);
-            out.writeLong(missing.from);
-            out.writeLong(missing.to);
-            tables.writeTo(out);
+        SnapshotFormat.Writer tables = index.capture();
+        return FORMAT.snapshot(out -> {
+            out.int64(missing.from);
+            out.int64(missing.to);
+            tables.write(out);
         });
     }
 
@@ -186,15 +183,14 @@ public final class DedupState implements StateComponent {
             startOver(store.logEnd());
             return;
         }
-        DataInputStream in = open(snapshot);
-        restoreTables(in, new Gap(in.readLong(), in.readLong()), store.logEnd());
+        FORMAT.read(snapshot, in -> restoreTables(in, new Gap(in.int64(), in.int64()), store.logEnd()));
     }
 
-    private void restoreTables(DataInputStream in, Gap missing, long logEnd) throws IOException {
+    private void restoreTables(Decoder in, Gap missing, long logEnd) throws IOException {
         try {
             index.restore(in, store.expiry().cutoff(0).millis());
             gap.set(missing.from < missing.to ? missing : null);
-        } catch (IOException unusable) {
+        } catch (IOException | BufferUnderflowException unusable) {
             LOG.warn("deduplication index is rebuilt from the commit log reason=[{}]", unusable.toString());
             startOver(Math.max(missing.to, logEnd));
         }
@@ -205,37 +201,30 @@ public final class DedupState implements StateComponent {
     public Snapshot export(Path directory) {
         long end = store.logEnd();
         Gap missing = Objects.requireNonNullElse(gap.get(), new Gap(0, 0));
-        FileOps.Content tables = index.export(directory);
-        return Snapshot.streamed(stream -> {
-            DataOutputStream out = new DataOutputStream(stream);
-            out.writeByte(FORMAT);
-            out.writeLong(end);
-            out.writeLong(missing.from);
-            out.writeLong(missing.to);
-            tables.writeTo(out);
+        SnapshotFormat.Writer tables = index.export(directory);
+        return FORMAT.snapshot(out -> {
+            out.int64(end);
+            out.int64(missing.from);
+            out.int64(missing.to);
+            tables.write(out);
         });
     }
 
     @Override
     public void install(byte[] snapshot, Path directory) throws IOException {
-        DataInputStream in = open(snapshot);
-        long end = in.readLong();
+        FORMAT.read(snapshot, in -> install(in, directory));
+    }
+
+    private void install(Decoder in, Path directory) throws IOException {
+        long end = in.int64();
         synchronized (rebuilding) {
             startOver(end);
-            if (in.available() > 0) {
-                Gap missing = new Gap(in.readLong(), in.readLong());
+            if (in.hasMore()) {
+                Gap missing = new Gap(in.int64(), in.int64());
                 index.copyFrom(directory);
                 restoreTables(in, missing, end);
             }
         }
-    }
-
-    private static DataInputStream open(byte[] snapshot) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
-        if (in.readByte() != FORMAT) {
-            throw new IOException("the snapshot of deduplication has an unknown format; upgrade this broker");
-        }
-        return in;
     }
 
     private void startOver(long gapEnd) throws IOException {

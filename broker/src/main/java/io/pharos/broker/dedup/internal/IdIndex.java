@@ -1,14 +1,13 @@
 package io.pharos.broker.dedup.internal;
 
 import io.pharos.base.FileOps;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.StateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -145,32 +144,31 @@ final class IdIndex {
     }
 
     /** Captures the list of tables. Writing it flushes them first. */
-    synchronized FileOps.Content capture() {
+    synchronized SnapshotFormat.Writer capture() {
         long capturedSeed = seed;
         List<IdTable.Summary> summaries = tables.stream().map(IdTable::summary).toList();
-        return stream -> {
+        return out -> {
             flush();
-            DataOutputStream out = new DataOutputStream(stream);
-            out.writeLong(capturedSeed);
-            out.writeInt(summaries.size());
+            out.int64(capturedSeed);
+            out.int32(summaries.size());
             for (IdTable.Summary table : summaries) {
-                out.writeLong(table.header().number());
-                out.writeInt(table.header().slots());
-                out.writeLong(table.header().baseOffset());
-                out.writeInt(table.header().windowClass());
-                out.writeLong(table.header().firstMillis());
-                out.writeInt(table.count());
-                out.writeLong(table.checksum());
-                out.writeLong(table.expiresMillis());
+                out.int64(table.header().number());
+                out.int32(table.header().slots());
+                out.int64(table.header().baseOffset());
+                out.int32(table.header().windowClass());
+                out.int64(table.header().firstMillis());
+                out.int32(table.count());
+                out.int64(table.checksum());
+                out.int64(table.expiresMillis());
             }
         };
     }
 
     /** As {@link #capture}. Writing it copies the tables into a directory, with whatever ids they have gained since. */
-    synchronized FileOps.Content export(Path target) {
+    synchronized SnapshotFormat.Writer export(Path target) {
         List<Path> sources = tables.stream().map(table -> table.file).toList();
-        FileOps.Content list = capture();
-        return stream -> {
+        SnapshotFormat.Writer list = capture();
+        return out -> {
             for (Path file : sources) {
                 try {
                     Files.copy(file, target.resolve(EXPORT_PREFIX + file.getFileName()));
@@ -178,7 +176,7 @@ final class IdIndex {
                     // The reader skips an expired table.
                 }
             }
-            list.writeTo(stream);
+            list.write(out);
         };
     }
 
@@ -189,9 +187,7 @@ final class IdIndex {
             if (name.matches(EXPORT_PREFIX + "\\d+")) {
                 Path copy = Files.copy(
                         file, Files.createDirectories(directory).resolve(name.substring(EXPORT_PREFIX.length())));
-                try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-                    channel.force(true);
-                }
+                StateFiles.fsync(copy);
                 FileOps.system().syncFolder(directory);
             }
         }
@@ -223,14 +219,13 @@ final class IdIndex {
      *
      * @throws IOException if one is missing or corrupt
      */
-    void restore(DataInputStream in, long nowMillis) throws IOException {
+    void restore(Decoder in, long nowMillis) throws IOException {
         synchronized (files) {
-            seed = in.readLong();
+            seed = in.int64();
             List<IdTable> opened = new ArrayList<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                IdTable.Header header =
-                        new IdTable.Header(in.readLong(), in.readInt(), in.readLong(), in.readInt(), in.readLong());
-                IdTable.Summary summary = new IdTable.Summary(header, in.readInt(), in.readLong(), in.readLong());
+            for (int left = in.int32(); left > 0; left--) {
+                IdTable.Header header = new IdTable.Header(in.int64(), in.int32(), in.int64(), in.int32(), in.int64());
+                IdTable.Summary summary = new IdTable.Summary(header, in.int32(), in.int64(), in.int64());
                 nextNumber = Math.max(nextNumber, header.number() + 1);
                 if (summary.expiresMillis() > nowMillis) {
                     opened.add(IdTable.open(directory, summary));

@@ -1,14 +1,17 @@
 package io.pharos.broker.pop.internal;
 
 import io.pharos.base.FileOps;
-import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
-import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.broker.table.TableFile;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Whether groups pull or pop. Apache RocketMQ's {@code messageRequestMode.json} is kept as a copy. Thread-safe. */
-public final class RequestModes implements StateComponent {
+public final class RequestModes implements EncodedComponent {
     private static final int MAX_ENTRIES = 50_000;
     private static final byte SET = 1;
     private static final byte DELETE_GROUP = 2;
@@ -59,10 +62,7 @@ public final class RequestModes implements StateComponent {
     }
 
     private CompletableFuture<?> commit(byte kind, ByteBuffer content) {
-        byte[] change = ByteBuffer.allocate(1 + content.remaining())
-                .put(kind)
-                .put(content)
-                .array();
+        byte[] change = new Encoder().int8(kind).raw(Json.bytes(content)).toBytes();
         return CompletableFuture.completedFuture(change)
                 .thenCompose(bytes -> writer.commit(this, bytes))
                 .exceptionally(failure -> {
@@ -79,11 +79,11 @@ public final class RequestModes implements StateComponent {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        ByteBuffer content = change.slice();
-        if (UnknownStateException.requireKnown("request mode", content.get(), SET, DELETE_GROUP) == SET) {
-            put(SetRequestMode.decode(content));
+        Decoder in = new Decoder(change);
+        if (in.kind("request mode", SET, DELETE_GROUP) == SET) {
+            put(SetRequestMode.decode(in.rest()));
         } else {
-            String group = StandardCharsets.UTF_8.decode(content).toString();
+            String group = StandardCharsets.UTF_8.decode(in.rest()).toString();
             modes.keySet().removeIf(key -> key.group().equals(group));
         }
     }
@@ -94,13 +94,20 @@ public final class RequestModes implements StateComponent {
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) throws IOException {
-        byte[] table = snapshot != null
-                ? snapshot
-                : file.load("to start without request modes").orElse(null);
+    public SnapshotFormat format() {
+        return SnapshotFormat.unversioned("request modes");
+    }
+
+    @Override
+    public void load(@Nullable Decoder in) throws IOException {
+        ByteBuffer table = in != null
+                ? in.rest()
+                : file.load("to start without request modes")
+                        .map(ByteBuffer::wrap)
+                        .orElse(null);
         modes.clear();
         if (table != null) {
-            GetAllRequestModes.decodeTable(ByteBuffer.wrap(table)).forEach(this::put);
+            GetAllRequestModes.decodeTable(table).forEach(this::put);
         }
     }
 

@@ -3,8 +3,12 @@ package io.pharos.broker.quota.internal;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.request.internal.Resource;
-import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.json.Json;
 import java.nio.ByteBuffer;
@@ -18,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Which user created a topic or group, as replicated state. Only users with a limit are recorded. Thread-safe. */
-public final class Creators implements StateComponent {
+public final class Creators implements EncodedComponent {
     private static final int BYTES_PER_ENTRY = 768;
 
     private final StateWriter log;
@@ -73,15 +77,23 @@ public final class Creators implements StateComponent {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        var unused = Json.read(name(), change, json -> {
-            Json.object(name(), json, (key, user) -> {
-                int colon = key.indexOf(':');
-                put(
-                        new Resource(Resource.Kind.valueOf(key.substring(0, colon)), key.substring(colon + 1)),
-                        Objects.requireNonNullElse(Json.text(user), ""));
-            });
-            return true;
+        Map<String, String> entries = Json.read(name(), change, json -> {
+            Map<String, String> fields = new HashMap<>();
+            Json.object(name(), json, (key, user) -> fields.put(key, Objects.requireNonNullElse(Json.text(user), "")));
+            return fields;
         });
+        entries.forEach((key, user) -> put(resourceOf(key), user));
+    }
+
+    private static Resource resourceOf(String key) {
+        int colon = key.indexOf(':');
+        String kind = key.substring(0, colon);
+        for (Resource.Kind known : Resource.Kind.values()) {
+            if (known.name().equals(kind)) {
+                return new Resource(known, key.substring(colon + 1));
+            }
+        }
+        throw UnknownStateException.ofKind("creator", Quoted.bounded(kind));
     }
 
     private boolean put(Resource resource, String user) {
@@ -101,11 +113,16 @@ public final class Creators implements StateComponent {
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) {
+    public SnapshotFormat format() {
+        return SnapshotFormat.unversioned(name());
+    }
+
+    @Override
+    public void load(@Nullable Decoder in) {
         creators.clear();
         byUser.clear();
-        if (snapshot != null) {
-            apply(ByteBuffer.wrap(snapshot), 0);
+        if (in != null) {
+            apply(in.rest(), 0);
         }
     }
 

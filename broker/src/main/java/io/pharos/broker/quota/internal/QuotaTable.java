@@ -2,9 +2,11 @@ package io.pharos.broker.quota.internal;
 
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
-import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
-import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.quota.Limit;
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The quotas of a broker group, as replicated state. Thread-safe. */
-public final class QuotaTable implements StateComponent {
+public final class QuotaTable implements EncodedComponent {
     static final int FEATURE_LEVEL = 2;
 
     /** Keeps the list of all quotas within one frame. */
@@ -118,9 +120,7 @@ public final class QuotaTable implements StateComponent {
     }
 
     private CompletableFuture<?> commit(byte type, Quota quota) {
-        byte[] json = quota.encode();
-        return log.commit(
-                this, ByteBuffer.allocate(1 + json.length).put(type).put(json).array());
+        return log.commit(this, new Encoder().int8(type).raw(quota.encode()).toBytes());
     }
 
     private Map<String, Quota> of(QuotaSubject.Kind kind) {
@@ -140,9 +140,9 @@ public final class QuotaTable implements StateComponent {
     /** A record is a type and a quota in JSON. A deletion's values have no meaning. */
     @Override
     public void apply(ByteBuffer change, long offset) {
-        ByteBuffer content = change.slice();
-        int type = UnknownStateException.requireKnown("quota", content.get(), SET, DELETE);
-        Quota given = Quota.decode(content);
+        Decoder in = new Decoder(change);
+        int type = in.kind("quota", SET, DELETE);
+        Quota given = Quota.decode(in.rest());
         Quota before = Objects.requireNonNullElse(find(given.subject()), given);
         Quota after = type == SET
                 ? before.with(given.limits())
@@ -157,15 +157,22 @@ public final class QuotaTable implements StateComponent {
     }
 
     @Override
-    public void restore(byte @Nullable [] snapshot) {
+    public SnapshotFormat format() {
+        return SnapshotFormat.unversioned(name());
+    }
+
+    @Override
+    public void load(@Nullable Decoder in) {
         users.clear();
         topics.clear();
-        if (snapshot != null) {
-            Quota.decodeAll(ByteBuffer.wrap(snapshot))
-                    .forEach(quota ->
-                            of(quota.subject().kind()).put(quota.subject().name(), quota));
+        if (in != null) {
+            Quota.decodeAll(in.rest()).forEach(this::put);
         }
         changed();
+    }
+
+    private void put(Quota quota) {
+        of(quota.subject().kind()).put(quota.subject().name(), quota);
     }
 
     private void changed() {

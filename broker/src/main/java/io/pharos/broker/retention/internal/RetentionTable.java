@@ -1,15 +1,10 @@
 package io.pharos.broker.retention.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.protocol.internal.storage.ReserveTime;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record is a sequence of changes, each a kind, a topic and its values. A snapshot is such a sequence too.
  */
-public final class RetentionTable implements StateComponent {
+public final class RetentionTable implements EncodedComponent {
     private static final int FEATURE_LEVEL = 2;
+    private static final SnapshotFormat FORMAT = SnapshotFormat.unversioned("retention");
     private static final int BYTES_PER_TOPIC = 512;
 
     /** Sets a topic's hours. The record's log offset becomes the topic's version. */
@@ -77,51 +73,20 @@ public final class RetentionTable implements StateComponent {
     }
 
     static byte[] setRecord(Map<String, Long> hours) {
-        return encode(out -> {
-            for (Map.Entry<String, Long> topic : hours.entrySet()) {
-                writeHead(out, SET, topic.getKey());
-                out.writeLong(topic.getValue());
-            }
-        });
+        Encoder out = new Encoder();
+        hours.forEach((topic, value) -> out.int8(SET).shortText(topic).int64(value));
+        return out.toBytes();
     }
 
     static byte[] expiryRecord(List<Expiry> expiries) {
-        return encode(out -> {
-            for (Expiry expiry : expiries) {
-                write(out, expiry);
-            }
-        });
+        Encoder out = new Encoder();
+        expiries.forEach(expiry -> write(out, expiry));
+        return out.toBytes();
     }
 
-    private interface Content {
-        void writeTo(DataOutputStream out) throws IOException;
-    }
-
-    private static byte[] encode(Content content) {
-        ByteArrayOutputStream record = new ByteArrayOutputStream();
-        try {
-            content.writeTo(new DataOutputStream(record));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return record.toByteArray();
-    }
-
-    private static void writeHead(DataOutputStream out, int kind, String topic) throws IOException {
-        byte[] name = topic.getBytes(UTF_8);
-        out.writeByte(kind);
-        out.writeShort(name.length);
-        out.write(name);
-    }
-
-    private static void write(DataOutputStream out, Expiry expiry) throws IOException {
-        writeHead(out, EXPIRE, expiry.topic);
-        out.writeLong(expiry.version);
-        out.writeInt(expiry.offsets.size());
-        for (Map.Entry<Integer, Long> queue : expiry.offsets.entrySet()) {
-            out.writeInt(queue.getKey());
-            out.writeLong(queue.getValue());
-        }
+    private static void write(Encoder out, Expiry expiry) {
+        out.int8(EXPIRE).shortText(expiry.topic).int64(expiry.version);
+        out.list(expiry.offsets.entrySet(), queue -> out.int32(queue.getKey()).int64(queue.getValue()));
     }
 
     @Override
@@ -136,33 +101,29 @@ public final class RetentionTable implements StateComponent {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        applyTo(entries, change, offset);
+        applyTo(entries, new Decoder(change), offset);
     }
 
-    private void applyTo(Map<String, Entry> table, ByteBuffer changes, long offset) {
-        ByteBuffer in = changes.slice();
-        while (in.hasRemaining()) {
-            int kind = in.get();
-            byte[] name = new byte[in.getShort()];
-            in.get(name);
-            String topic = new String(name, UTF_8);
+    private void applyTo(Map<String, Entry> table, Decoder in, long offset) {
+        while (in.hasMore()) {
+            int kind = in.kind("retention", SET, EXPIRE, RESTORE);
+            String topic = in.shortText();
             Entry before = table.getOrDefault(topic, ABSENT);
             Entry after = switch (kind) {
-                case SET -> new Entry(in.getLong(), offset, before.expiredBefore);
-                case RESTORE -> new Entry(in.getLong(), in.getLong(), QueueOffsets.NONE);
-                case EXPIRE -> expire(before, in);
-                default -> throw UnknownStateException.ofKind("retention", kind);
+                case SET -> new Entry(in.int64(), offset, before.expiredBefore);
+                case RESTORE -> new Entry(in.int64(), in.int64(), QueueOffsets.NONE);
+                default -> expire(before, in);
             };
             boolean isUnused = after.hours == ReserveTime.DEFAULT && after.expiredBefore.size() == 0 && kind != RESTORE;
             put(table, topic, isUnused ? null : after);
         }
     }
 
-    private static Entry expire(Entry before, ByteBuffer in) {
-        long version = in.getLong();
+    private static Entry expire(Entry before, Decoder in) {
+        long version = in.int64();
         Map<Integer, Long> offsets = new HashMap<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            offsets.put(in.getInt(), in.getLong());
+        for (int left = in.int32(); left > 0; left--) {
+            offsets.put(in.int32(), in.int64());
         }
         return version == before.version
                 ? new Entry(before.hours, version, before.expiredBefore.raisedTo(offsets))
@@ -181,15 +142,17 @@ public final class RetentionTable implements StateComponent {
     }
 
     @Override
-    public synchronized void restore(byte @Nullable [] snapshot) throws IOException {
+    public SnapshotFormat format() {
+        return FORMAT;
+    }
+
+    @Override
+    public synchronized void load(@Nullable Decoder in) {
         // Built aside, so that readers never see expired messages in between.
         Map<String, Entry> restored = new HashMap<>();
         bytes = 0;
-        try {
-            applyTo(restored, ByteBuffer.wrap(snapshot == null ? new byte[0] : snapshot), 0);
-        } catch (BufferUnderflowException | UnknownStateException unreadable) {
-            throw new IOException(
-                    "the retention snapshot has an unknown format; use the version that wrote it", unreadable);
+        if (in != null) {
+            applyTo(restored, in, 0);
         }
         entries.putAll(restored);
         entries.keySet().retainAll(restored.keySet());
@@ -198,16 +161,9 @@ public final class RetentionTable implements StateComponent {
     @Override
     public Snapshot snapshot() {
         Map<String, Entry> captured = new TreeMap<>(entries);
-        return Snapshot.streamed(stream -> {
-            DataOutputStream out = new DataOutputStream(stream);
-            for (Map.Entry<String, Entry> topic : captured.entrySet()) {
-                Entry entry = topic.getValue();
-                writeHead(out, RESTORE, topic.getKey());
-                out.writeLong(entry.hours);
-                out.writeLong(entry.version);
-                write(out, new Expiry(topic.getKey(), entry.version, entry.expiredBefore.toMap()));
-            }
-            out.flush();
-        });
+        return FORMAT.snapshot(out -> captured.forEach((topic, entry) -> {
+            out.int8(RESTORE).shortText(topic).int64(entry.hours).int64(entry.version);
+            write(out, new Expiry(topic, entry.version, entry.expiredBefore.toMap()));
+        }));
     }
 }

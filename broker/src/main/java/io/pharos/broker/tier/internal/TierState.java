@@ -1,15 +1,16 @@
 package io.pharos.broker.tier.internal;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.UnknownStateException;
-import io.pharos.protocol.internal.replication.Wire;
+import io.pharos.protocol.json.Json;
 import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
 import io.pharos.store.internal.tier.Compression;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class TierState implements StateComponent {
     static final String NAME = "tier";
 
+    private static final SnapshotFormat FORMAT = SnapshotFormat.unversioned("the tier");
     private static final int FIRST = 1;
     private static final int LAST = 2;
 
@@ -52,11 +55,11 @@ final class TierState implements StateComponent {
         for (int from = 0; from < bytes.length; from += partBytes) {
             int length = Math.min(partBytes, bytes.length - from);
             int flags = (from == 0 ? FIRST : 0) | (from + length == bytes.length ? LAST : 0);
-            records.add(ByteBuffer.allocate(1 + Long.BYTES + length)
-                    .put((byte) flags)
-                    .putLong(id)
-                    .put(bytes, from, length)
-                    .array());
+            records.add(new Encoder()
+                    .int8(flags)
+                    .int64(id)
+                    .raw(Arrays.copyOfRange(bytes, from, from + length))
+                    .toBytes());
         }
         return records;
     }
@@ -73,17 +76,16 @@ final class TierState implements StateComponent {
 
     @Override
     public synchronized void apply(ByteBuffer change, long offset) {
-        int flags = change.get();
-        long id = change.getLong();
+        Decoder in = new Decoder(change);
+        int flags = in.kind(NAME, 0, FIRST, LAST, FIRST | LAST);
+        long id = in.int64();
         if ((flags & FIRST) != 0) {
             parts.reset();
             partsId = id;
         } else if (id != partsId) {
             return;
         }
-        byte[] part = new byte[change.remaining()];
-        change.get(part);
-        parts.writeBytes(part);
+        parts.writeBytes(Json.bytes(in.rest()));
         if ((flags & LAST) != 0) {
             byte[] whole = parts.toByteArray();
             parts.reset();
@@ -116,11 +118,12 @@ final class TierState implements StateComponent {
 
     @Override
     public void installFrom(InputStream snapshot, Path directory) throws IOException {
-        DataInputStream in = new DataInputStream(snapshot);
-        partsId = in.readLong();
-        parts.reset();
-        parts.writeBytes(Wire.readBytes(in));
-        catalog = Catalog.readFrom(in);
+        FORMAT.read(snapshot, in -> {
+            partsId = in.int64();
+            parts.reset();
+            parts.writeBytes(in.raw(in.int32()));
+            catalog = Catalog.readFrom(in.restAsStream());
+        });
     }
 
     @Override
@@ -147,10 +150,12 @@ final class TierState implements StateComponent {
     }
 
     private static void write(long id, byte[] incomplete, Catalog catalog, OutputStream target) throws IOException {
-        DataOutputStream out = new DataOutputStream(target);
-        out.writeLong(id);
-        Wire.writeBytes(incomplete, out);
-        catalog.writeTo(out);
+        target.write(FORMAT.encoder()
+                .int64(id)
+                .int32(incomplete.length)
+                .raw(incomplete)
+                .toBytes());
+        catalog.writeTo(target);
     }
 
     /** Writes a snapshot of the catalog as it is now. */

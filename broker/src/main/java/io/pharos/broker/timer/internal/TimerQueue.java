@@ -1,13 +1,13 @@
 package io.pharos.broker.timer.internal;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateFiles;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.remoting.LogLimiter;
-import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -285,19 +285,17 @@ final class TimerQueue implements Closeable {
     /** Captures the queue. The result's bytes start with {@code prefix}. */
     synchronized StateComponent.Snapshot snapshot(byte[] prefix) throws IOException {
         spill();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.write(prefix);
-        out.writeLong(nextNumber);
-        out.writeInt(heads.size());
+        Encoder out = new Encoder().raw(prefix);
+        out.int64(nextNumber);
+        out.int32(heads.size());
         for (Map.Entry<TimerRun, TimerRun.Entry> run : heads.entrySet()) {
             TimerRun.Layout layout = run.getKey().layout();
-            out.writeLong(Long.parseLong(name(run.getKey().file()).substring(PREFIX.length())));
-            out.writeLong(layout.dataEnd());
-            out.writeInt(layout.indexEntries());
-            out.writeLong(layout.lastKey().dueMillis());
-            out.writeLong(layout.lastKey().id());
-            out.writeLong(run.getValue().position());
+            out.int64(Long.parseLong(name(run.getKey().file()).substring(PREFIX.length())));
+            out.int64(layout.dataEnd());
+            out.int32(layout.indexEntries());
+            out.int64(layout.lastKey().dueMillis());
+            out.int64(layout.lastKey().id());
+            out.int64(run.getValue().position());
         }
         List<TimerRun> named = List.copyOf(heads.keySet());
         List<TimerRun> unnamed = List.copyOf(obsolete);
@@ -305,7 +303,7 @@ final class TimerQueue implements Closeable {
             @Override
             public byte[] encode() throws IOException {
                 flush(named);
-                return bytes.toByteArray();
+                return out.toBytes();
             }
 
             @Override
@@ -341,41 +339,31 @@ final class TimerQueue implements Closeable {
     synchronized StateComponent.Snapshot export(byte[] prefix, Path target) throws IOException {
         StateComponent.Snapshot snapshot = snapshot(prefix);
         for (TimerRun run : heads.keySet()) {
-            Path copy = target.resolve(name(run.file()));
-            try {
-                Files.createLink(copy, run.file());
-            } catch (IOException | UnsupportedOperationException noLinks) {
-                Files.copy(run.file(), copy);
-            }
+            StateFiles.linkOrCopy(run.file(), target);
         }
         byte[] encoded = snapshot.encode();
         return () -> encoded;
     }
 
     /** Replaces the queue with the runs of an {@link #export}. */
-    synchronized void install(DataInputStream snapshot, Path source) throws IOException {
+    synchronized void install(Decoder snapshot, Path source) throws IOException {
         close();
-        Files.createDirectories(directory);
-        for (Path file : FileOps.system().list(source)) {
-            if (name(file).startsWith(PREFIX)) {
-                Files.move(file, directory.resolve(name(file)), StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
+        StateFiles.moveAll(source, PREFIX, directory);
         restore(snapshot);
         flush(List.copyOf(heads.keySet()));
     }
 
     /** Replaces the queue with a snapshot, or empties it if that is null. */
-    synchronized void restore(@Nullable DataInputStream snapshot) throws IOException {
+    synchronized void restore(@Nullable Decoder snapshot) throws IOException {
         close();
         Set<Path> unnamed = new HashSet<>(FileOps.system().list(directory));
         boolean isComplete = snapshot != null;
-        nextNumber = snapshot == null ? 0 : snapshot.readLong();
-        for (int left = snapshot == null ? 0 : snapshot.readInt(); snapshot != null && left > 0; left--) {
-            Path file = directory.resolve(PREFIX + snapshot.readLong());
+        nextNumber = snapshot == null ? 0 : snapshot.int64();
+        for (int left = snapshot == null ? 0 : snapshot.int32(); snapshot != null && left > 0; left--) {
+            Path file = directory.resolve(PREFIX + snapshot.int64());
             TimerRun.Layout layout = new TimerRun.Layout(
-                    snapshot.readLong(), snapshot.readInt(), new TimerKey(snapshot.readLong(), snapshot.readLong()));
-            long position = snapshot.readLong();
+                    snapshot.int64(), snapshot.int32(), new TimerKey(snapshot.int64(), snapshot.int64()));
+            long position = snapshot.int64();
             if (unnamed.remove(file)) {
                 TimerRun run = new TimerRun(file, layout);
                 setHead(run, run.entryAt(position));

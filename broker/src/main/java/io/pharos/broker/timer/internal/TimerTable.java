@@ -1,22 +1,18 @@
 package io.pharos.broker.timer.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.pharos.broker.message.internal.TimerFormat;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.remoting.LogLimiter;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -45,7 +41,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TimerTable implements StateComponent, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(TimerTable.class);
-    private static final int FORMAT = 1;
+    private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("timers", 1);
+    private static final int REMOVAL = 1;
     private static final long BUFFER_BYTES = 8 << 20;
     private static final int MAX_BATCH_BYTES = 1 << 20;
 
@@ -202,28 +199,19 @@ public final class TimerTable implements StateComponent, Closeable {
      * @param topics for each timer, the topic in which it is counted; empty for none
      */
     static byte[] removal(Map<TimerKey, String> topics) {
-        ByteBuffer change = ByteBuffer.allocate(1
-                + topics.values().stream()
-                        .mapToInt(topic -> TimerKey.BYTES + Short.BYTES + topic.getBytes(UTF_8).length)
-                        .sum());
-        change.put((byte) FORMAT);
-        topics.forEach((key, topic) -> {
-            byte[] name = topic.getBytes(UTF_8);
-            key.write(change);
-            change.putShort((short) name.length).put(name);
-        });
-        return change.array();
+        Encoder out = new Encoder().int8(REMOVAL);
+        topics.forEach(
+                (key, topic) -> out.int64(key.dueMillis()).int64(key.id()).shortText(topic));
+        return out.toBytes();
     }
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        UnknownStateException.requireKnown("timer", change.get(), FORMAT);
+        Decoder in = new Decoder(change);
+        in.kind("timer", REMOVAL);
         synchronized (queue) {
-            while (change.hasRemaining()) {
-                TimerKey key = TimerKey.read(change);
-                byte[] name = new byte[change.getShort()];
-                change.get(name);
-                remove(key, new String(name, UTF_8));
+            while (in.hasMore()) {
+                remove(new TimerKey(in.int64(), in.int64()), in.shortText());
             }
         }
     }
@@ -359,7 +347,7 @@ public final class TimerTable implements StateComponent, Closeable {
     @Override
     public void install(byte[] snapshot, Path directory) throws IOException {
         synchronized (queue) {
-            queue.install(decodeCounts(snapshot), directory);
+            FORMAT.read(snapshot, in -> queue.install(decodeCounts(in), directory));
         }
     }
 
@@ -367,7 +355,11 @@ public final class TimerTable implements StateComponent, Closeable {
     public void restore(byte @Nullable [] snapshot) throws IOException {
         synchronized (queue) {
             claimed.clear();
-            queue.restore(snapshot == null ? null : decodeCounts(snapshot));
+            if (snapshot == null) {
+                queue.restore(null);
+            } else {
+                FORMAT.read(snapshot, in -> queue.restore(decodeCounts(in)));
+            }
             resetIfEmpty();
             if (snapshot == null) {
                 history.replay(record -> observe(record, TimerFormat.APACHE_TOPIC));
@@ -378,32 +370,26 @@ public final class TimerTable implements StateComponent, Closeable {
         }
     }
 
-    private byte[] encodeCounts() throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeByte(FORMAT);
-        out.writeBoolean(hasApacheTimers);
+    private byte[] encodeCounts() {
+        Encoder out = FORMAT.encoder();
+        out.bool(hasApacheTimers);
         for (Map<String, Long> table : List.of(counts, deleted)) {
-            out.writeInt(table.size());
+            out.int32(table.size());
             for (Map.Entry<String, Long> topic : table.entrySet()) {
-                out.writeUTF(topic.getKey());
-                out.writeLong(topic.getValue());
+                out.utf(topic.getKey());
+                out.int64(topic.getValue());
             }
         }
-        return bytes.toByteArray();
+        return out.toBytes();
     }
 
     /** Returns the rest of the snapshot. */
-    private DataInputStream decodeCounts(byte[] snapshot) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
-        if (in.readByte() != FORMAT) {
-            throw new IOException("the snapshot of timers has an unknown format; upgrade this broker");
-        }
-        hasApacheTimers = in.readBoolean();
+    private Decoder decodeCounts(Decoder in) {
+        hasApacheTimers = in.bool();
         for (Map<String, Long> table : List.of(counts, deleted)) {
             table.clear();
-            for (int left = in.readInt(); left > 0; left--) {
-                table.put(in.readUTF(), in.readLong());
+            for (int left = in.int32(); left > 0; left--) {
+                table.put(in.utf(), in.int64());
             }
         }
         return in;

@@ -1,16 +1,14 @@
 package io.pharos.broker.transaction.internal;
 
 import io.pharos.broker.message.internal.TransactionFormat;
-import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -24,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * The discarded transactions that their producers can still decide, derived from the commit log. Each is one bit at the
  * queue offset of its half message, so a faulty producer cannot fill the heap. Thread-safe.
  */
-public final class DiscardedTransactions implements StateComponent {
+public final class DiscardedTransactions implements EncodedComponent {
     static final int FEATURE_LEVEL = 2;
-    private static final int FORMAT = 1;
+    private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("discarded transactions", 1);
+    private static final int ROLLBACK = 1;
     private static final int BLOCK_BITS = 4_096;
 
     private final LongSupplier oldestHalf;
@@ -76,16 +75,14 @@ public final class DiscardedTransactions implements StateComponent {
 
     /** The state record that rolls a discarded transaction back. */
     static byte[] rollback(long queueOffset) {
-        return ByteBuffer.allocate(1 + Long.BYTES)
-                .put((byte) FORMAT)
-                .putLong(queueOffset)
-                .array();
+        return new Encoder().int8(ROLLBACK).int64(queueOffset).toBytes();
     }
 
     @Override
     public synchronized void apply(ByteBuffer change, long offset) {
-        UnknownStateException.requireKnown("discarded transaction", change.get(), FORMAT);
-        remove(change.getLong());
+        Decoder in = new Decoder(change);
+        in.kind("discarded transaction", ROLLBACK);
+        remove(in.int64());
     }
 
     private void remove(long offset) {
@@ -132,31 +129,23 @@ public final class DiscardedTransactions implements StateComponent {
         }
         Map<Long, byte[]> copy = new TreeMap<>();
         blocks.forEach((number, block) -> copy.put(number, block.toByteArray()));
-        return Snapshot.streamed(bytes -> {
-            DataOutputStream out = new DataOutputStream(bytes);
-            out.writeByte(FORMAT);
-            out.writeInt(copy.size());
-            for (Map.Entry<Long, byte[]> block : copy.entrySet()) {
-                out.writeLong(block.getKey());
-                out.writeShort(block.getValue().length);
-                out.write(block.getValue());
-            }
-        });
+        return FORMAT.snapshot(out ->
+                out.list(copy.entrySet(), block -> out.int64(block.getKey()).shortBytes(block.getValue())));
     }
 
     @Override
-    public synchronized void restore(byte @Nullable [] snapshot) throws IOException {
+    public SnapshotFormat format() {
+        return FORMAT;
+    }
+
+    @Override
+    public synchronized void load(@Nullable Decoder in) {
         blocks.clear();
         deciding.clear();
-        if (snapshot == null) {
-            return;
-        }
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
-        if (in.readByte() != FORMAT) {
-            throw new IOException("the snapshot of discarded transactions has an unknown format; upgrade this broker");
-        }
-        for (int left = in.readInt(); left > 0; left--) {
-            blocks.put(in.readLong(), BitSet.valueOf(in.readNBytes(in.readUnsignedShort())));
+        if (in != null) {
+            for (int left = in.int32(); left > 0; left--) {
+                blocks.put(in.int64(), BitSet.valueOf(in.shortBytes()));
+            }
         }
     }
 }

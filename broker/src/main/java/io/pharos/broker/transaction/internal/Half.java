@@ -1,10 +1,9 @@
 package io.pharos.broker.transaction.internal;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.MessageProperties;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
@@ -56,25 +55,25 @@ record Half(String id, String group, String topic, Position position, long store
         return position.firstQueueOffset != position.queueOffset;
     }
 
-    void write(DataOutputStream out) throws IOException {
-        out.writeUTF(id);
-        out.writeUTF(group);
-        out.writeUTF(topic);
-        out.writeLong(position.physicalOffset);
-        out.writeLong(position.queueOffset);
-        out.writeLong(position.firstQueueOffset);
-        out.writeLong(position.opOffset);
-        out.writeLong(storeMillis);
-        out.writeLong(immunityMillis);
+    void write(Encoder out) {
+        out.utf(id);
+        out.utf(group);
+        out.utf(topic);
+        out.int64(position.physicalOffset);
+        out.int64(position.queueOffset);
+        out.int64(position.firstQueueOffset);
+        out.int64(position.opOffset);
+        out.int64(storeMillis);
+        out.int64(immunityMillis);
     }
 
-    static Half read(DataInputStream in) throws IOException {
+    static Half read(Decoder in) {
         return new Half(
-                in.readUTF(),
-                in.readUTF(),
-                in.readUTF(),
-                new Position(in.readLong(), in.readLong(), in.readLong(), in.readLong()),
-                in.readLong(),
-                in.readLong());
+                in.utf(),
+                in.utf(),
+                in.utf(),
+                new Position(in.int64(), in.int64(), in.int64(), in.int64()),
+                in.int64(),
+                in.int64());
     }
 }

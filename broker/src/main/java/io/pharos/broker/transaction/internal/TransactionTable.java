@@ -1,8 +1,10 @@
 package io.pharos.broker.transaction.internal;
 
 import io.pharos.broker.message.internal.TransactionFormat;
-import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.EncodedComponent;
+import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
@@ -11,13 +13,8 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.internal.queue.QueueKey;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,14 +33,17 @@ import org.jspecify.annotations.Nullable;
  * The open transactions, derived from the commit log. A half message opens one. The committed message, an op record or
  * the discarded copy ends it. Apache RocketMQ writes the same records, so its log gives the same table. Thread-safe.
  */
-public final class TransactionTable implements StateComponent {
-    private static final int FORMAT = 1;
+public final class TransactionTable implements EncodedComponent {
+    /** The kind of the record that counts checks. */
+    private static final int CHECKED = 1;
+
+    private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("transactions", 1);
 
     /**
      * The same snapshot, in a group that may have {@link DiscardedTransactions}. A build without feature levels checks no
      * level, but refuses to start on this format.
      */
-    private static final int FORMAT_WITH_DISCARDED = 2;
+    private static final SnapshotFormat FORMAT_WITH_DISCARDED = SnapshotFormat.versioned("transactions", 2);
 
     public static final int RETAINED_PER_TRANSACTION = 500;
     private static final int MAX_RECENT = 10_000;
@@ -56,7 +56,7 @@ public final class TransactionTable implements StateComponent {
     private final Map<Long, OpenTransaction> byFirstOffset = new HashMap<>();
     private final Map<String, OpenTransaction> byId = new HashMap<>();
     private final NameBytes nameBytes = new NameBytes();
-    private int snapshotFormat = FORMAT;
+    private SnapshotFormat snapshotFormat = FORMAT;
 
     /** Queue offsets of ended transactions that no op record lists yet. Only Apache RocketMQ needs those records. */
     private final NavigableSet<Long> unreported = new TreeSet<>();
@@ -215,18 +215,18 @@ public final class TransactionTable implements StateComponent {
 
     /** The state record that counts one check for each transaction. */
     static byte[] checked(List<OpenTransaction> asked, long nowMillis) {
-        ByteBuffer change = ByteBuffer.allocate(1 + Long.BYTES * (1 + asked.size()));
-        change.put((byte) FORMAT).putLong(nowMillis);
-        asked.forEach(open -> change.putLong(open.half.queueOffset()));
-        return change.array();
+        Encoder out = new Encoder().int8(CHECKED).int64(nowMillis);
+        asked.forEach(open -> out.int64(open.half.queueOffset()));
+        return out.toBytes();
     }
 
     @Override
     public synchronized void apply(ByteBuffer change, long offset) {
-        UnknownStateException.requireKnown("transaction", change.get(), FORMAT);
-        long checkedMillis = change.getLong();
-        while (change.hasRemaining()) {
-            OpenTransaction open = byQueueOffset.get(change.getLong());
+        Decoder in = new Decoder(change);
+        in.kind("transaction", CHECKED);
+        long checkedMillis = in.int64();
+        while (in.hasMore()) {
+            OpenTransaction open = byQueueOffset.get(in.int64());
             if (open != null) {
                 open.checks = new OpenTransaction.Checks(open.checks.count() + 1, checkedMillis);
             }
@@ -334,32 +334,38 @@ public final class TransactionTable implements StateComponent {
         long[] ended = unreported.stream().mapToLong(Long::longValue).toArray();
         long halves = halfEnd;
         long ops = opEnd;
-        int format = snapshotFormat;
-        return Snapshot.streamed(bytes -> {
-            DataOutputStream out = new DataOutputStream(bytes);
-            out.writeByte(format);
-            out.writeLong(halves);
-            out.writeLong(ops);
-            out.writeInt(all.size());
+        return snapshotFormat.snapshot(out -> {
+            out.int64(halves);
+            out.int64(ops);
+            out.int32(all.size());
             for (OpenTransaction open : all) {
                 open.half.write(out);
-                out.writeInt(open.checks.count());
-                out.writeLong(open.checks.lastMillis());
+                out.int32(open.checks.count());
+                out.int64(open.checks.lastMillis());
             }
-            out.writeInt(ended.length);
+            out.int32(ended.length);
             for (long offset : ended) {
-                out.writeLong(offset);
+                out.int64(offset);
             }
         });
     }
 
     @Override
-    public synchronized void restore(byte @Nullable [] snapshot) throws IOException {
-        if (snapshot != null) {
-            restoreFrom(new ByteArrayInputStream(snapshot));
-            return;
-        }
+    public SnapshotFormat format() {
+        return FORMAT_WITH_DISCARDED;
+    }
+
+    @Override
+    public synchronized void load(@Nullable Decoder in) throws IOException {
         clear();
+        if (in == null) {
+            replayHistory();
+        } else {
+            read(in);
+        }
+    }
+
+    private void replayHistory() throws IOException {
         opEnd = 0;
         history.replay(record -> observe(record, record.topic()));
         halfEnd = store.maxOffset(TransactionFormat.HALF_TOPIC, 0);
@@ -373,26 +379,14 @@ public final class TransactionTable implements StateComponent {
         announced.clear();
     }
 
-    @Override
-    public void installFrom(InputStream snapshot, Path directory) throws IOException {
-        restoreFrom(snapshot);
-    }
-
-    @Override
-    public synchronized void restoreFrom(InputStream snapshot) throws IOException {
-        clear();
-        DataInputStream in = new DataInputStream(snapshot);
-        int format = in.readByte();
-        if (format != FORMAT && format != FORMAT_WITH_DISCARDED) {
-            throw new IOException("the snapshot of transactions has an unknown format; upgrade this broker");
+    private void read(Decoder in) {
+        halfEnd = in.int64();
+        opEnd = in.int64();
+        for (int left = in.int32(); left > 0; left--) {
+            add(new OpenTransaction(Half.read(in), new OpenTransaction.Checks(in.int32(), in.int64())));
         }
-        halfEnd = in.readLong();
-        opEnd = in.readLong();
-        for (int left = in.readInt(); left > 0; left--) {
-            add(new OpenTransaction(Half.read(in), new OpenTransaction.Checks(in.readInt(), in.readLong())));
-        }
-        for (int left = in.readInt(); left > 0; left--) {
-            unreported.add(in.readLong());
+        for (int left = in.int32(); left > 0; left--) {
+            unreported.add(in.int64());
         }
     }
 }

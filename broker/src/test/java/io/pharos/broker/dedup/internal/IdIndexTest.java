@@ -2,9 +2,9 @@ package io.pharos.broker.dedup.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.state.internal.Decoder;
+import io.pharos.broker.state.internal.Encoder;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,20 +30,20 @@ class IdIndexTest {
         return found;
     }
 
-    private IdIndex restored(ByteArrayOutputStream snapshot) throws IOException {
+    private IdIndex restored(Encoder snapshot) throws IOException {
         IdIndex index = new IdIndex(directory);
-        index.restore(new DataInputStream(new ByteArrayInputStream(snapshot.toByteArray())), 0);
+        index.restore(new Decoder(new ByteArrayInputStream(snapshot.toBytes())), 0);
         return index;
     }
 
     @Test
     void snapshotOpensAlthoughItsTablesHaveGrownSince() throws IOException {
         IdIndex index = new IdIndex(directory);
-        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        Encoder snapshot = new Encoder();
         for (long i = 0; i < 200_000; i++) {
             index.add(id(i), i * 100, 0, MINUTE);
             if (i == 100_000) {
-                index.capture().writeTo(snapshot);
+                index.capture().write(snapshot);
             }
         }
 

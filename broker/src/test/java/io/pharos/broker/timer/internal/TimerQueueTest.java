@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.remoting.LogLimiter;
@@ -11,7 +12,6 @@ import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,8 +61,8 @@ class TimerQueueTest {
         return queue;
     }
 
-    private static DataInputStream input(byte[] bytes) {
-        return new DataInputStream(new ByteArrayInputStream(bytes));
+    private static Decoder input(byte[] bytes) {
+        return new Decoder(new ByteArrayInputStream(bytes));
     }
 
     private static byte[] store(TimerQueue queue) throws IOException {
