@@ -1,0 +1,17 @@
+package io.pharos.broker.timer.internal;
+
+import static io.pharos.broker.state.internal.StateRecords.fields;
+import static io.pharos.broker.state.internal.StateRecords.hex;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.protocol.extension.TimerKey;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class TimerRecordsTest {
+    @Test
+    void recordsKeepTheBytesThatEarlierReleasesRead() {
+        assertThat(hex(TimerTable.removal(Map.of(new TimerKey(5, 6), "T"))))
+                .isEqualTo(fields("01 0000000000000005 0000000000000006 0001 54"));
+    }
+}
