@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.internal.cli.Environment;
+import io.pharos.broker.topic.internal.TopicAttribute;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupConfig;
@@ -58,6 +59,23 @@ class ApplyCommandTest {
                 "apply --timeout 1m -f " + file + options);
         assertThat(result.code()).as("%s", result).isEqualTo(code);
         return result.out() + result.err();
+    }
+
+    @Test
+    void attributeOfAFeatureIsSetByCommandsAndByAFile() throws Exception {
+        TopicAttribute stamp = new TopicAttribute("note.stamp", List.of("true", "false")::contains, "true or false");
+        cluster.startExtendedBroker("extended", broker -> broker.extend(TopicAttribute.class, stamp));
+        String file = "topics: {notes: {brokers: extended, attributes: {note.stamp: true}}}";
+
+        cluster.ok("topic create notes -b extended --attribute note.stamp=true");
+        assertThat(apply(0, file, "")).isEqualTo("No changes.\n");
+        cluster.ok("topic update notes -b extended --attribute note.stamp=false");
+        assertThat(apply(0, file, "")).contains("{note.stamp=false} -> {note.stamp=true}");
+        assertThat(apply(0, file, "")).isEqualTo("No changes.\n");
+
+        assertThat(apply(1, file.replace("true", "yes"), "")).contains("use true or false");
+        assertThat(apply(1, file.replace("stamp", "stomp"), " --dry-run")).contains("line 1", "does not support it");
+        assertThat(apply(1, file.replace("extended", "broker-a"), " --dry-run")).contains("does not support it");
     }
 
     @Test

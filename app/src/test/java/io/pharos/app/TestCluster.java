@@ -13,7 +13,9 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
+import io.pharos.broker.ExtendedBroker;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.feature.internal.Feature;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.HeartBeat;
@@ -49,6 +51,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Name servers and brokers in this process, and the command line pointed at them. */
 final class TestCluster implements AutoCloseable {
@@ -81,6 +84,10 @@ final class TestCluster implements AutoCloseable {
 
     /** Starts a broker, or restarts it with its store. Settings are {@code key=value}. */
     BrokerClient startBroker(String name, String... settings) throws Exception {
+        return startExtendedBroker(name, null, settings);
+    }
+
+    BrokerClient startExtendedBroker(String name, @Nullable Feature extra, String... settings) throws Exception {
         Map<String, String> flags = new HashMap<>(Map.of(
                 "bindAddress",
                 "127.0.0.1",
@@ -110,7 +117,8 @@ final class TestCluster implements AutoCloseable {
                 "permissionGraceSeconds",
                 "0"));
         Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(pair -> flags.put(pair[0], pair[1]));
-        brokers.put(name, Broker.start(BrokerConfig.reader().flags(flags).build(), Clock.system()));
+        BrokerConfig config = BrokerConfig.reader().flags(flags).build();
+        brokers.put(name, extra == null ? Broker.start(config, Clock.system()) : ExtendedBroker.start(config, extra));
         for (String address : requireNonNull(flags.get("namesrvAddr")).split(";", -1)) {
             await().until(() -> admin.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode)
                     .brokers()

@@ -412,6 +412,11 @@ public final class Topics {
         return List.of(checks, attributes);
     }
 
+    /** The table's entries of the runtime info. Not part of the public API. */
+    public Map<String, String> runtimeInfo() {
+        return TopicAttributes.runtimeInfo(attributes.all());
+    }
+
     private void requireSettled() {
         ChangeLog log = changeLog;
         if (log != null) {

@@ -12,6 +12,7 @@ import io.pharos.broker.topic.internal.TopicAttributes;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
@@ -159,8 +160,8 @@ final class Planner {
         Map<String, String> edits = edits(before.attributes(), settings.attributes());
         TopicConfig request =
                 wanted.source().checked(() -> settings.applyTo(before).withAttributes(edits));
-        TopicConfig after = request.withAttributes(
-                wanted.source().checked(() -> TopicAttributes.apply(request, before.attributes())));
+        TopicConfig after =
+                request.withAttributes(wanted.source().checked(() -> attributesAfter(broker, request, before)));
         add(
                 "topic " + name,
                 after.writeQueues() > after.readQueues()
@@ -171,6 +172,16 @@ final class Planner {
                 TopicSettings.describe(after),
                 existing != null && hidesMessages(broker, existing, after),
                 () -> broker.broker().call(new CreateTopic(request, ResourceNames.TEMPLATE_TOPIC, null)));
+    }
+
+    /** The broker is asked for the attributes of its features only if the built-in ones do not suffice. */
+    private static Map<String, String> attributesAfter(BrokerState broker, TopicConfig request, TopicConfig before) {
+        try {
+            return TopicAttributes.apply(request, before.attributes());
+        } catch (RequestFailed notBuiltIn) {
+            Map<String, String> runtimeInfo = broker.broker().runtime().stats().values();
+            return TopicAttributes.apply(request, before.attributes(), TopicAttributes.listedIn(runtimeInfo));
+        }
     }
 
     /** The attribute changes of a request. Without wanted attributes, all stay. */

@@ -13,9 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The attributes that a topic may have. */
 public final class TopicAttributes {
+    /** The entry of the runtime info that lists the attributes of features, separated by commas. Absent without any. */
+    public static final String RUNTIME_KEY = "pharosTopicAttributes";
+
     /** The attributes and values that this broker implements. Source: Apache RocketMQ's {@code TopicAttributes}. */
     private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
             "message.type",
@@ -24,6 +28,26 @@ public final class TopicAttributes {
             "queue.type", Set.of("SimpleCQ"));
 
     private TopicAttributes() {}
+
+    /** The entries of the runtime info for the attributes that features have added. */
+    public static Map<String, String> runtimeInfo(List<TopicAttribute> added) {
+        return added.isEmpty()
+                ? Map.of()
+                : Map.of(
+                        RUNTIME_KEY,
+                        String.join(
+                                ",", added.stream().map(TopicAttribute::name).toList()));
+    }
+
+    /** The attributes that a broker's runtime info lists. They accept any value, because only the broker can check it. */
+    public static List<TopicAttribute> listedIn(Map<String, String> runtimeInfo) {
+        String names = runtimeInfo.get(RUNTIME_KEY);
+        return names == null
+                ? List.of()
+                : Stream.of(names.split(",", -1))
+                        .map(name -> new TopicAttribute(name, value -> true, "any value"))
+                        .toList();
+    }
 
     /**
      * The attributes after a request, whose own attributes are changes.

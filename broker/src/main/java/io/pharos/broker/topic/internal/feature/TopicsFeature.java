@@ -68,6 +68,7 @@ public final class TopicsFeature implements Feature {
         topics.extensionPoints().forEach(broker::extensionPoint);
         broker.extensionPoint(replayedDeletions);
         broker.state(topics.component());
+        broker.runtimeInfo(topics::runtimeInfo);
         broker.onConfigure(next -> topics.autoCreate(config.live().autoCreateTopicEnable()));
         broker.metrics(metrics -> metrics.gauge(
                 "rocketmq_topic_number", "Topics.", () -> topics.all().size()));
