@@ -79,7 +79,6 @@ class AdminAgreementTest {
                 Arguments.of(new DeleteTopicInBroker("T"), DeleteTopicRequestHeader.class),
                 Arguments.of(new GetTopicConfig("T", true), GetTopicConfigRequestHeader.class),
                 Arguments.of(new GetAllGroupConfig(PAGE), GetAllSubscriptionGroupRequestHeader.class),
-                Arguments.of(new DeleteGroup("g", true), DeleteSubscriptionGroupRequestHeader.class),
                 Arguments.of(new CollectConsumerStatus("T", "g", "c"), GetConsumerStatusRequestHeader.class),
                 Arguments.of(new CollectConsumerStatus("T", "g", null), GetConsumerStatusRequestHeader.class),
                 Arguments.of(new GetGroupConfig("g"), GetSubscriptionGroupConfigRequestHeader.class),
@@ -96,6 +95,17 @@ class AdminAgreementTest {
             assertThat(Headers.fields(read)).isEqualTo(Headers.fields(request.toExt()));
             assertThat((Request) request.spec().decode(Headers.readByUs(read, type)))
                     .isEqualTo(request);
+        }
+    }
+
+    @Test
+    void groupDeletionRoundTripsWithoutTheFieldOfRelease4() throws Exception {
+        DeleteGroup request = new DeleteGroup("g", true);
+        for (SerializeType type : SerializeType.values()) {
+            var read = Headers.readByThem(request.toExt(), DeleteSubscriptionGroupRequestHeader.class, type);
+
+            assertThat(Headers.fields(read)).isEqualTo(Map.of("groupName", "g", "cleanOffset", "true"));
+            assertThat(DeleteGroup.SPEC.decode(Headers.readByUs(read, type))).isEqualTo(request);
         }
     }
 

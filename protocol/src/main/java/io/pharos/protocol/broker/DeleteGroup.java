@@ -13,7 +13,8 @@ import io.pharos.protocol.frame.RequestSpec;
  * {@code DeleteSubscriptionGroupRequestHeader}.
  *
  * @param groupName not blank
- * @param cleanOffset whether its offsets are deleted too; tools default to false
+ * @param cleanOffset whether its offsets are deleted too; tools default to false. Release 4.9.7 calls the
+ *     field {@code removeOffset}, so a request has both names.
  */
 public record DeleteGroup(String groupName, boolean cleanOffset) implements Request {
     public static final RequestSpec<DeleteGroup> SPEC =
@@ -21,7 +22,7 @@ public record DeleteGroup(String groupName, boolean cleanOffset) implements Requ
 
     private static DeleteGroup decode(Command command) {
         FieldReader fields = new FieldReader("DELETE_SUBSCRIPTIONGROUP", command.ext());
-        return new DeleteGroup(fields.text("groupName"), fields.flag("cleanOffset"));
+        return new DeleteGroup(fields.text("groupName"), fields.flag("cleanOffset") || fields.flag("removeOffset"));
     }
 
     @Override
@@ -34,6 +35,7 @@ public record DeleteGroup(String groupName, boolean cleanOffset) implements Requ
         return ExtFields.builder()
                 .put("groupName", groupName)
                 .put("cleanOffset", cleanOffset)
+                .put("removeOffset", cleanOffset)
                 .build();
     }
 }

@@ -83,7 +83,12 @@ class AdminRequestsTest {
                         "GET_ALL_SUBSCRIPTIONGROUP_CONFIG",
                         "{groupSeq=7, dataVersion=" + VERSION + ", maxGroupNum=2000}",
                         ""),
-                of(new DeleteGroup("g", true), 207, "DELETE_SUBSCRIPTIONGROUP", "{groupName=g, cleanOffset=true}", ""),
+                of(
+                        new DeleteGroup("g", true),
+                        207,
+                        "DELETE_SUBSCRIPTIONGROUP",
+                        "{groupName=g, cleanOffset=true, removeOffset=true}",
+                        ""),
                 of(
                         new CollectConsumerStatus("T", "g", "c"),
                         223,
@@ -165,6 +170,17 @@ class AdminRequestsTest {
         assertThatThrownBy(() -> CreateTopic.SPEC.decode(Command.request(17, 1, fields.build(), Command.NO_BODY)))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessage(refusal);
+    }
+
+    @Test
+    void groupDeletionOfRelease4CanRemoveOffsets() {
+        ExtFields fields = ExtFields.builder()
+                .put("groupName", "g")
+                .put("removeOffset", true)
+                .build();
+
+        assertThat(DeleteGroup.SPEC.decode(Command.request(207, 1, fields, Command.NO_BODY)))
+                .isEqualTo(new DeleteGroup("g", true));
     }
 
     @Test
