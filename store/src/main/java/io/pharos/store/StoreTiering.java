@@ -36,6 +36,11 @@ record StoreTiering(CommitLog log, Queues queues, QueueReader reader, Retention 
     }
 
     @Override
+    public long queueStart(QueueKey queue) {
+        return queues.startOf(queue);
+    }
+
+    @Override
     public void resumeQueue(QueueKey queue, long offset) throws IOException {
         queues.resumeAt(queue, offset);
         queues.findOrCreate(queue.topic(), queue.queueId()).start();

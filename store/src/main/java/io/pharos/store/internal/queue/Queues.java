@@ -461,6 +461,26 @@ public final class Queues {
         return Map.copyOf(begun);
     }
 
+    /** See {@link io.pharos.store.internal.tier.LocalTier#queueStart}. */
+    public long startOf(QueueKey name) {
+        try {
+            ConsumeQueue queue = find(name.topic(), name.queueId());
+            if (queue == null || (queue.next() == 0 && !queue.isCorrupt())) {
+                return Long.MAX_VALUE;
+            }
+            Entries one = new Entries(1);
+            if (queue.first() == 0 && !queue.isCorrupt()) {
+                queue.read(0, 1, one);
+            }
+            return one.count() == 1 && !one.isHole(0) && matchesLog(name, one) ? one.physical(0) : 0;
+        } catch (IOException unreadable) {
+            LOG.debug("start of a queue cannot be read, so all its records count queue=[{}]", name, unreadable);
+            return 0;
+        } finally {
+            openFiles.trim();
+        }
+    }
+
     /** The queues of a topic that have not been opened. */
     public List<QueueKey> unopened(String topic) {
         return unopened.keySet().stream()

@@ -24,6 +24,12 @@ public interface LocalTier {
     /** The offset of a queue's first local message; 0 if there is no such queue. */
     long localMin(QueueKey queue) throws IOException;
 
+    /**
+     * The log offset before which a queue's confirmed records belong to a deleted topic; 0 if none are known to. Apache
+     * RocketMQ does not record a deletion, so only the consume queue shows it.
+     */
+    long queueStart(QueueKey queue);
+
     /** Creates a queue whose files and local messages are gone, so that its next message gets an offset. No append may run. */
     void resumeQueue(QueueKey queue, long offset) throws IOException;
 

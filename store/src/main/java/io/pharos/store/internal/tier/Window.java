@@ -36,6 +36,7 @@ public final class Window {
     private final LocalTier local;
     private final long from;
     private final Map<QueueKey, Chain> queues = new HashMap<>();
+    private final Map<QueueKey, Long> queueStarts = new HashMap<>();
     private final KeyHashes hashes = new KeyHashes();
     private int[] positions = new int[1024];
     private int[] sizes = new int[1024];
@@ -121,8 +122,11 @@ public final class Window {
             successors = Arrays.copyOf(successors, capacity);
         }
         boolean isQueued = SysFlag.isQueued(record.sysFlag());
-        Chain chain = queues.computeIfAbsent(
-                new QueueKey(record.topic(), isQueued ? record.queueId() : NO_QUEUE), queue -> new Chain());
+        QueueKey name = new QueueKey(record.topic(), isQueued ? record.queueId() : NO_QUEUE);
+        if (isQueued && record.physicalOffset() < queueStarts.computeIfAbsent(name, local::queueStart)) {
+            return;
+        }
+        Chain chain = queues.computeIfAbsent(name, queue -> new Chain());
         if (chain.records == 0) {
             chain.head = records;
         } else if (isQueued && record.queueOffset() <= chain.lastOffset) {
