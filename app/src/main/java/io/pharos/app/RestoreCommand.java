@@ -82,7 +82,7 @@ final class RestoreCommand implements Callable<Integer> {
             requireNoCommitLog(
                     config.place(BrokerKeys.STORE_PATH_COMMIT_LOG), config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
             try (ObjectStore objects = ObjectStores.openExisting(url, S3Keys.settings(config))) {
-                print(line, Restore.run(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR), !drill));
+                print(line, config, Restore.run(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR), !drill));
             }
             return ClientCommand.DONE;
         } catch (IOException | InvalidConfig failure) {
@@ -103,7 +103,13 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private void print(CommandLine line, Restore.Result result) {
+    private void print(CommandLine line, BrokerConfig config, Restore.Result result) {
+        List<String> missing = result.settings().missingIn(config);
+        if (!missing.isEmpty()) {
+            line.getErr()
+                    .println("pharos restore: warning: the broker ran with " + Terminal.safe(String.join(", ", missing))
+                            + "; check its configuration file before you start it");
+        }
         result.warnings()
                 .forEach(warning -> line.getErr().println("pharos restore: warning: " + Terminal.safe(warning)));
         Stream.of(

@@ -83,7 +83,7 @@ public final class Broker implements AutoCloseable {
         Arrivals arrivals = new Arrivals();
         StorageFeature storage = new StorageFeature(
                 config,
-                new PendingRestore(),
+                new PendingRestore(config),
                 arrivals,
                 threads.delaying(),
                 threads.snapshots(),

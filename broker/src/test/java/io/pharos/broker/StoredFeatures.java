@@ -43,7 +43,8 @@ final class StoredFeatures {
         FeatureContext context = context(config, never, clock);
         Arrivals arrivals = new Arrivals();
         threads = BrokerThreads.start(config.get(), clock);
-        storage = new StorageFeature(config, new PendingRestore(), arrivals, never, never, threads.state(), clock);
+        storage =
+                new StorageFeature(config, new PendingRestore(config), arrivals, never, never, threads.state(), clock);
         assembly = new Assembly(
                 config, storage, Broker.access(config.get(), never, clock).rules(), threads, arrivals);
         topics = assembly.add(new TopicsFeature(context, storage));

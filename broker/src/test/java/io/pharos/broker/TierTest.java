@@ -9,6 +9,7 @@ import io.pharos.broker.tier.internal.Restore;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.broker.GetMinOffset;
 import io.pharos.protocol.broker.GroupConfig;
@@ -30,6 +31,7 @@ import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -310,5 +312,62 @@ class TierTest {
                 .containsExactlyInAnyOrder("read", "unread", "new", "open", "delayed", "timer"));
         rig.evict(broker);
         assertThat(rig.group.bodies(broker)).hasSize(6);
+    }
+
+    @Test
+    void restoreKeepsTheRetentionThatTheNewFileLacks() throws Exception {
+        rig = new TierRig(folder, false);
+        Broker lost = rig.start(0, "tieredBackup", "true", "fileReservedTime", "720");
+        rig.send(lost, "old");
+        long end = rig.fillSegment(lost);
+        await().until(() -> rig.hasBackupAfter(end));
+        rig.close();
+
+        rig = new TierRig(folder, false);
+        assertThat(rig.restore(1, true).settings().lines()).contains("fileReservedTime=720");
+        rig.group.setClockAhead(Duration.ofDays(10));
+        rig.start(1).close();
+        Broker broker = rig.start(1);
+
+        assertThat(StandardCharsets.UTF_8
+                        .decode(rig.ok(broker, new GetBrokerConfig()).body())
+                        .toString()
+                        .lines())
+                .contains("fileReservedTime=720");
+        assertThat(rig.group.bodies(broker)).containsExactly("old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void topicThatApacheDeletedDoesNotReplaceItsSuccessorInTheTier(boolean recreatedBeforeTheUpload) throws Exception {
+        rig = new TierRig(folder, false);
+        String[] noTier = {"tieredStoreUrl", "", "tieredLocalBytes", "0"};
+        Broker former = rig.start(0, noTier);
+        rig.send(former, "deleted0");
+        rig.send(former, "deleted1");
+        rig.fillSegment(former);
+        former.close();
+        // Apache RocketMQ removes a topic's queues, and keeps no list of queues or deletions.
+        Path store = rig.group.directory(0);
+        Files.move(store.resolve("consumequeue/T"), folder.resolve("removed"));
+        try (DirectoryStream<Path> manifests = Files.newDirectoryStream(store, "queues*")) {
+            for (Path manifest : manifests) {
+                Files.delete(manifest);
+            }
+        }
+        Broker next = recreatedBeforeTheUpload ? rig.start(0, noTier) : rig.start(0);
+        if (!recreatedBeforeTheUpload) {
+            rig.evict(next);
+        }
+        List<String> sent = List.of("new0", "new1", "new2");
+        for (String body : sent) {
+            rig.send(next, body);
+        }
+        next.close();
+
+        Broker broker = rig.start(0);
+        rig.evict(broker);
+
+        assertThat(rig.group.bodies(broker)).isEqualTo(sent);
     }
 }

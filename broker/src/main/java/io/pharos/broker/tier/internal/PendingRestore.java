@@ -2,6 +2,7 @@ package io.pharos.broker.tier.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.storage.internal.StoreRestore;
 import io.pharos.store.MessageStore;
@@ -25,6 +26,12 @@ public final class PendingRestore implements StoreRestore {
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingRestore.class);
     private static final String REASON = "the broker is being restored; send to another broker";
+
+    private final LiveConfig config;
+
+    public PendingRestore(LiveConfig config) {
+        this.config = config;
+    }
 
     @Override
     public void prepareLog(StoreSettings settings, Clock clock) throws IOException {
@@ -67,6 +74,7 @@ public final class PendingRestore implements StoreRestore {
             Files.delete(copy.resolve(TierState.NAME));
             Files.write(copy.resolve(TierState.NAME), TierState.encode(tier.catalog()));
             state.snapshots().install(copy, store.logEnd());
+            BackupSettings.readFrom(directory).applyTo(config);
             appendMarker(store, state);
             LOG.info(
                     "restored from a backup upTo=[{}]",

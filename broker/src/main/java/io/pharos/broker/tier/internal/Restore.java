@@ -40,6 +40,7 @@ public final class Restore {
             long logOffset,
             long packs,
             long storedBytes,
+            BackupSettings settings,
             List<String> warnings) {}
 
     /**
@@ -147,6 +148,7 @@ public final class Restore {
                 manifest.offset(),
                 catalog.packs().size(),
                 catalog.storedBytes(),
+                BackupSettings.readFrom(staged),
                 List.copyOf(warnings));
     }
 }

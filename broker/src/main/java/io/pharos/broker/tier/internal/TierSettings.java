@@ -1,6 +1,7 @@
 package io.pharos.broker.tier.internal;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * How a broker uses its second tier.
@@ -10,6 +11,7 @@ import java.time.Duration;
  * @param detach whether a master forgets the catalog
  * @param cacheBytes heap for what was read from the tier
  * @param readWait how long a read waits for a download before it fails
+ * @param inForce the current values of the settings that a backup records
  */
 public record TierSettings(
         String cluster,
@@ -19,7 +21,8 @@ public record TierSettings(
         boolean backup,
         boolean detach,
         long cacheBytes,
-        Duration readWait) {
+        Duration readWait,
+        Supplier<BackupSettings> inForce) {
     private static final long MAX_WINDOW_BYTES = 512L * 1024 * 1024;
 
     /** The size at which a window is uploaded before its time. A small local log needs small windows. */

@@ -219,6 +219,7 @@ final class Uploader {
     private Upload prepareBackup(BackupManifest manifest, Path spool) throws IOException {
         Path directory = context.directory("backup");
         manifest.writeTo(directory);
+        context.settings().inForce().get().writeTo(directory);
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(directory.resolve(TierState.NAME)))) {
             context.tier().writeCatalog(out);
         }

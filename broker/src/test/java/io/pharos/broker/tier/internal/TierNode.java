@@ -35,7 +35,15 @@ final class TierNode implements AutoCloseable {
         this.objects = objects;
         this.clock = clock;
         settings = new TierSettings(
-                "cluster", brokerName, Duration.ofMinutes(15), 2 * SEGMENT_BYTES, true, false, 1 << 20, readWait);
+                "cluster",
+                brokerName,
+                Duration.ofMinutes(15),
+                2 * SEGMENT_BYTES,
+                true,
+                false,
+                1 << 20,
+                readWait,
+                () -> BackupSettings.NONE);
         log = new MasterLog(directory, clock).withSegmentBytes(SEGMENT_BYTES);
         restart();
     }

@@ -14,6 +14,7 @@ import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.broker.retention.internal.ClockCheck;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.tier.internal.BackupSettings;
 import io.pharos.broker.tier.internal.Tier;
 import io.pharos.broker.tier.internal.TierSettings;
 import io.pharos.broker.tier.internal.TierStatus;
@@ -63,7 +64,8 @@ public final class TierFeature implements Feature {
                 config.get(TierKeys.BACKUP),
                 url.equals(TierKeys.OFF),
                 cache.capacityBytes(),
-                ObjectStores.isS3(url) ? BUCKET_WAIT : DIRECTORY_WAIT);
+                ObjectStores.isS3(url) ? BUCKET_WAIT : DIRECTORY_WAIT,
+                () -> BackupSettings.of(context.config().get()));
         ObjectStore objects = configured ? ObjectStores.open(url, S3Keys.settings(config)) : null;
         tier = new Tier(
                 settings,
