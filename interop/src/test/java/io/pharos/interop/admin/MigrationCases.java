@@ -15,6 +15,7 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.interop.peer.Workload;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.migration.MigrationStatus.Stage;
 import io.pharos.protocol.internal.migration.TakeOverGroup;
@@ -144,6 +145,10 @@ abstract class MigrationCases {
     void switchUnderLoadKeepsMessagesAndOffsets() throws IOException {
         BrokerClient apache = group.at(group.apache);
         apache.commit("offline", "orders", 1, 17);
+        Fixtures.createTopic(apache, "reused", QUEUES);
+        Fixtures.send(apache, "reused", "of the former owner", Map.of("WAIT", "false"));
+        await().until(() -> stored(group.apache, "reused").size() == 1);
+        apache.call(new DeleteTopicInBroker("reused"));
         deferred = group.lab.deferredClient(clients, group.nameServer.address(), "transactions");
         deferred.order("half", "deferred", "open", "UNKNOW", "COMMIT_MESSAGE");
         deferred.order("half", "deferred", "rolled-back", "ROLLBACK_MESSAGE", "ROLLBACK_MESSAGE");
@@ -164,6 +169,8 @@ abstract class MigrationCases {
                 .containsEntry("brokerRole", "SYNC_MASTER")
                 .containsEntry("brokerId", "0");
         assertThat(group.at(pharos).offsets().get("offline", "orders", 1)).isEqualTo(17);
+        Fixtures.createTopic(group.at(pharos), "reused", QUEUES);
+        assertThat(stored(pharos, "reused")).isEmpty();
         assertOldMasterServesNobody();
         awaitSends();
         workload.halt();

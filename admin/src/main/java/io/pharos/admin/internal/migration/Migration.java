@@ -7,6 +7,7 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.protocol.broker.CleanUp;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.SetRequestMode;
@@ -155,6 +156,8 @@ public final class Migration {
                 progress.accept("Copied the rest to " + pharos.address() + ".");
             }
             members.masters().forEach(apache -> copyAccessAndModes(apache, pharos.broker(), progress));
+            // The log has the messages of deleted topics, but not the deletions. A new topic must not inherit them.
+            pharos.broker().call(new CleanUp(CleanUp.What.UNUSED_TOPICS));
             pharos.takeOver(true);
         } catch (AdminException failure) {
             throw new AdminException(

@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.ApacheFeatures;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.storage.StorageSettings;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +20,8 @@ record SettingsCheck(KeyValues apache, KeyValues pharos) {
             "defaultMessageRequestMode",
             "flushDiskType",
             "maxMessageSize",
+            "priorityOrderAsc",
+            "timerMaxDelaySec",
             "traceTopicEnable",
             "transactionCheckMax");
 
@@ -28,6 +31,13 @@ record SettingsCheck(KeyValues apache, KeyValues pharos) {
                 "features whose pending messages cannot be counted or copied",
                 ApacheFeatures.opaque(apache),
                 "make sure that nothing is pending there");
+        Findings.add(
+                findings.losses(),
+                "messages that only a store plugin has, such as those in a tiered store",
+                Stream.of(apache.values().getOrDefault("messageStorePlugIn", ""))
+                        .filter(name -> !name.isBlank())
+                        .toList(),
+                "make sure that no group needs them, or use 'pharos drain'");
 
         Findings.add(
                 findings.losses(),
@@ -37,7 +47,7 @@ record SettingsCheck(KeyValues apache, KeyValues pharos) {
         Findings.add(
                 findings.losses(),
                 "messages would be deleted earlier",
-                differences(Stream.of("fileReservedTime").filter(key -> pharos.number(key) < apache.number(key))),
+                differences(new StorageSettings(apache, pharos).deletingEarlier()),
                 REMEDY);
         Findings.add(
                 findings.warnings(),
