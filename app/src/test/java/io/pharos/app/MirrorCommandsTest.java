@@ -1,8 +1,10 @@
 package io.pharos.app;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
@@ -334,6 +336,56 @@ class MirrorCommandsTest {
                 .contains("sent 1 messages", "refused 2 to orders", "All stay saved");
         rig.west.awaitMessagesEverywhere(List.of("copied0", "small0"));
         assertThat(rig.ok("mirror recover broker-a")).contains("orders 3");
+    }
+
+    @Test
+    void recoveryKeepsEachQueueInOrderAndOmitsRecalledMessages() throws Exception {
+        rig = new RegionRig(directory, "minInSyncReplicas=1");
+        rig.start(rig.east, 1);
+        rig.start(rig.west, 1);
+        rig.awaitReady("west");
+        rig.ok("topic create orders --queues 8");
+        List<String> copied = send(rig.east, "copied", 1);
+        rig.west.awaitMessagesEverywhere(copied);
+        rig.west.stop(1);
+        List<String> unsent = send(rig.east, "step", 12);
+        try (PharosClient client = PharosClient.builder(rig.nameServers())
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect()) {
+            Producer producer = client.producer().sendTimeout(HOUR).start();
+            Instant due = Instant.now().plus(HOUR);
+            producer.send(Message.of("orders", "pending").withDeliveryTime(due));
+            producer.recall(requireNonNull(
+                    producer.send(Message.of("orders", "recalled").withDeliveryTime(due))
+                            .recallHandle()));
+        }
+        rig.east.stop(1);
+        rig.start(rig.west, 1);
+        rig.eventually("mirror promote west --yes");
+        rig.start(rig.east, 1);
+        rig.awaitReady("east");
+
+        String listed = rig.ok("mirror recover broker-a");
+        rig.ok("mirror recover broker-a --resend");
+
+        assertAll(
+                () -> assertThat(listed).contains("orders 13", "pending").doesNotContain("recalled"),
+                () -> assertThat(rig.west.messages(1)).isEqualTo(join(copied, unsent)));
+    }
+
+    @Test
+    void switchRefusesAStandbyWithAShorterRetention() throws Exception {
+        rig = new RegionRig(directory, "minInSyncReplicas=1");
+        rig.start(rig.east, 1, "fileReservedTime=720");
+        rig.start(rig.west, 1);
+        String difference = "fileReservedTime=72 instead of 720";
+
+        await().untilAsserted(() ->
+                assertThat(rig.expect(1, "mirror switch --to west")).contains(difference));
+        await().untilAsserted(() -> assertThat(rig.run("doctor").out()).contains(difference));
+
+        rig.eventually("config set fileReservedTime=720 --yes");
+        rig.awaitReady("west");
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.MirrorSummary;
-import io.pharos.admin.internal.mirror.RegionAccess;
+import io.pharos.admin.internal.mirror.StandbyCheck;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Role;
 import java.util.ArrayList;
@@ -29,17 +29,17 @@ final class MirrorChecks {
             findings.addAll(examine(MirrorSummary.of(mirror)));
             mirror.regions().stream().filter(region -> !mirror.isActive(region)).forEach(region -> {
                 findings.addAll(controllers(client, mirror, region));
-                findings.addAll(access(client, mirror, region));
+                findings.addAll(settings(client, mirror, region));
             });
         }
         return findings;
     }
 
-    private static List<Finding> access(AdminClient client, Mirror mirror, String region) {
-        return new RegionAccess(client, mirror)
+    private static List<Finding> settings(AdminClient client, Mirror mirror, String region) {
+        return new StandbyCheck(client, mirror)
                 .compare(region).value().stream()
                         .map(found -> new Finding(
-                                Check.ACCESS,
+                                found.concernsAccess() ? Check.ACCESS : Check.MIRROR,
                                 mirror.name() + " at " + found.address(),
                                 found.problem(),
                                 found.remedy()))

@@ -54,6 +54,7 @@ public final class Resender {
                 target,
                 PRODUCER_GROUP,
                 topic,
+                ANY_QUEUE,
                 record,
                 delayLevel > 0 ? Map.of(MessageProperties.DELAY, Integer.toString(delayLevel)) : Map.of(),
                 reconsumeTimes);
@@ -65,6 +66,7 @@ public final class Resender {
                 target,
                 PRODUCER_GROUP,
                 topic,
+                ANY_QUEUE,
                 record,
                 Map.of(MessageProperties.TIMER_DELIVER_MILLIS, Long.toString(dueMillis)),
                 record.reconsumeTimes());
@@ -75,8 +77,9 @@ public final class Resender {
      *
      * @param waiting the properties that make the message delayed, timed or transactional
      */
-    public static Copy repeat(BrokerClient target, String topic, MessageRecord record, Map<String, String> waiting) {
-        return send(target, RECOVERY_GROUP, topic, record, waiting, record.reconsumeTimes());
+    public static Copy repeat(
+            BrokerClient target, String topic, int queueId, MessageRecord record, Map<String, String> waiting) {
+        return send(target, RECOVERY_GROUP, topic, queueId, record, waiting, record.reconsumeTimes());
     }
 
     /** Stores a record that consists of its properties. */
@@ -107,6 +110,7 @@ public final class Resender {
             BrokerClient target,
             String producerGroup,
             String topic,
+            int queueId,
             MessageRecord record,
             Map<String, String> timing,
             int reconsumeTimes) {
@@ -123,7 +127,7 @@ public final class Resender {
                 topic,
                 ResourceNames.TEMPLATE_TOPIC,
                 1,
-                ANY_QUEUE,
+                queueId,
                 record.sysFlag() & KEPT_FLAGS,
                 record.bornMillis(),
                 record.flag(),

@@ -64,10 +64,10 @@ public final class RegionChanges {
             }
         }
         client.call(master.getKey(), new SwitchRegion(target, true));
-        Partial<List<RegionAccess.Problem>> access = new RegionAccess(client, mirror).compare(target);
-        access.requireComplete();
-        if (!access.value().isEmpty()) {
-            throw refusal(mirror, access.value().get(0).toString());
+        Partial<List<StandbyCheck.Problem>> differences = new StandbyCheck(client, mirror).compare(target);
+        differences.requireComplete();
+        if (!differences.value().isEmpty()) {
+            throw refusal(mirror, differences.value().get(0).toString());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.pharos.admin.internal.mirror;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.message.Resender;
@@ -15,6 +17,7 @@ import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -83,14 +86,15 @@ public final class TailRecovery {
                 .orElseThrow(() -> AdminException.rejected(mirror.name() + " has no master; nothing was sent"))
                 .getKey();
         BrokerClient master = new BrokerClient(client, new BrokerRef("", mirror.name(), address, List.of()));
+        Map<String, TopicConfig> topics = master.topics();
         Set<String> missing = new TreeSet<>(listing.topics.keySet());
-        missing.removeAll(master.topics().keySet());
+        missing.removeAll(topics.keySet());
         if (!missing.isEmpty()) {
             throw AdminException.rejected("the active region lacks the topics " + missing
                     + "; create them, and run the command again. Nothing was sent");
         }
         SortedMap<String, Refused> refused = new TreeMap<>();
-        forEach(record -> send(master, record)
+        forEach(record -> send(master, requireNonNull(topics.get(topicOf(record))), record)
                 .ifPresent(reason -> refused.merge(topicOf(record), new Refused(1, reason), Refused::and)));
         if (!refused.isEmpty()) {
             long count = refused.values().stream().mapToLong(Refused::messages).sum();
@@ -105,10 +109,10 @@ public final class TailRecovery {
     }
 
     /** Returns why the master refused this message. Throws on a failure that the next message would have too. */
-    private static Optional<String> send(BrokerClient master, MessageRecord record) {
+    private static Optional<String> send(BrokerClient master, TopicConfig topic, MessageRecord record) {
         Resender.Copy copy = null;
         try {
-            copy = Resender.repeat(master, topicOf(record), record, waitOf(record));
+            copy = Resender.repeat(master, topic.name(), queueOf(record, topic), record, waitOf(record));
             copy.verify();
             return Optional.empty();
         } catch (AdminException failure) {
@@ -120,6 +124,14 @@ public final class TailRecovery {
             }
             return Optional.of(failure.getMessage());
         }
+    }
+
+    /** The producer's queue, on which the order and the priority of a message depend. The topic may have fewer now. */
+    private static int queueOf(MessageRecord record, TopicConfig topic) {
+        String real = MessageProperties.get(record.properties(), MessageProperties.REAL_QUEUE);
+        int queueId =
+                real != null && StoredMessage.isWaiting(record.topic()) ? Integer.parseInt(real) : record.queueId();
+        return Math.min(queueId, topic.writeQueues() - 1);
     }
 
     /** The properties that make a copy wait as its original did. */

@@ -2,8 +2,8 @@ package io.pharos.app.internal.mirror;
 
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.Promotion;
-import io.pharos.admin.internal.mirror.RegionAccess;
 import io.pharos.admin.internal.mirror.RegionChanges;
+import io.pharos.admin.internal.mirror.StandbyCheck;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -106,7 +106,7 @@ final class RegionCommands {
             previews.forEach(this::show);
             previews.stream()
                     .filter(Promotion::needed)
-                    .flatMap(preview -> new RegionAccess(admin(), groups.get(previews.indexOf(preview)))
+                    .flatMap(preview -> new StandbyCheck(admin(), groups.get(previews.indexOf(preview)))
                             .examine(preview.address()).stream())
                     .forEach(problem -> output().notice("warning: " + problem));
             List<RegionChanges.Result> results = new ArrayList<>();

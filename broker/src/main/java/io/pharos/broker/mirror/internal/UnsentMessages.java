@@ -2,6 +2,7 @@ package io.pharos.broker.mirror.internal;
 
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.timer.internal.TimerTable;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.message.MessageProperties;
@@ -28,6 +29,9 @@ final class UnsentMessages {
 
     private final Set<Long> rolledBack = new HashSet<>();
 
+    /** The log offsets of the timed messages that the tail recalls, or hands over to another broker. */
+    private final Set<Long> removedTimers = new HashSet<>();
+
     /** Reads the decisions in the tail that starts at an offset. */
     UnsentMessages(ReplicaLog log, long from) throws IOException {
         this.from = from;
@@ -36,6 +40,8 @@ final class UnsentMessages {
                 LongStream.of(HalfMessages.endedOffsets(record)).forEach(rolledBack::add);
             } else if (isCommit(record)) {
                 committed.add(record.preparedOffset());
+            } else {
+                TimerTable.forEachRemoved(record, removedTimers::add);
             }
         });
     }
@@ -58,6 +64,7 @@ final class UnsentMessages {
                 ? MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC)
                 : topic;
         return destination != null
+                && !removedTimers.contains(record.physicalOffset())
                 && !destination.regionMatches(true, 0, SYSTEM_PREFIX, 0, SYSTEM_PREFIX.length())
                 && !destination.equals(TransactionFormat.DISCARD_TOPIC)
                 && !destination.startsWith(Names.RETRY)

@@ -6,6 +6,7 @@ import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateTopic;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -41,7 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TimerTable implements StateComponent, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(TimerTable.class);
-    private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("timers", 1);
+    private static final String NAME = "timers";
+    private static final SnapshotFormat FORMAT = SnapshotFormat.versioned(NAME, 1);
     private static final int REMOVAL = 1;
     private static final long BUFFER_BYTES = 8 << 20;
     private static final int MAX_BATCH_BYTES = 1 << 20;
@@ -87,7 +90,7 @@ public final class TimerTable implements StateComponent, Closeable {
 
     @Override
     public String name() {
-        return "timers";
+        return NAME;
     }
 
     @Override
@@ -207,12 +210,24 @@ public final class TimerTable implements StateComponent, Closeable {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
+        synchronized (queue) {
+            readRemoval(change, this::remove);
+        }
+    }
+
+    /** Visits the log offsets of the timed messages that a record removes without a delivery, as a recall does. */
+    public static void forEachRemoved(MessageRecord record, LongConsumer visitor) {
+        ByteBuffer change = StateTopic.changeOf(NAME, record);
+        if (change != null) {
+            readRemoval(change, (key, topic) -> visitor.accept(key.id()));
+        }
+    }
+
+    private static void readRemoval(ByteBuffer change, BiConsumer<TimerKey, String> visitor) {
         Decoder in = new Decoder(change);
         in.kind("timer", REMOVAL);
-        synchronized (queue) {
-            while (in.hasMore()) {
-                remove(new TimerKey(in.int64(), in.int64()), in.shortText());
-            }
+        while (in.hasMore()) {
+            visitor.accept(new TimerKey(in.int64(), in.int64()), in.shortText());
         }
     }
 

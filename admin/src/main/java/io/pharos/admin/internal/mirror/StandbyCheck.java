@@ -6,14 +6,19 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.storage.StorageSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Finds standbys that would admit other callers than their master. They copy its users, but not its file. */
-public record RegionAccess(AdminClient client, Mirror mirror) {
+/** Finds standbys that would admit other callers than their master, or keep fewer messages. They copy its users, but not its file. */
+public record StandbyCheck(AdminClient client, Mirror mirror) {
     /** A fault of one replica. */
-    public record Problem(String address, String problem, String remedy) {
+    public record Problem(String address, String problem, String remedy, boolean concernsAccess) {
+        Problem(String address, String problem, String remedy) {
+            this(address, problem, remedy, true);
+        }
+
         @Override
         public String toString() {
             return address + " " + problem + "; " + remedy;
@@ -51,6 +56,16 @@ public record RegionAccess(AdminClient client, Mirror mirror) {
         }
         if (standby.unreadableSecrets > master.unreadableSecrets) {
             problems.add(wrongKey(address, standby));
+        }
+        List<String> harmful =
+                new StorageSettings(master.settings.config(), standby.settings.config()).harmfulDifferences();
+        if (!harmful.isEmpty()) {
+            problems.add(new Problem(
+                    address,
+                    "would not keep or accept messages as its master does, because it has "
+                            + String.join(", ", harmful),
+                    "give it the master's values, and restart it",
+                    false));
         }
         return problems;
     }
