@@ -42,6 +42,12 @@ final class MigratingGroup implements AutoCloseable {
         apache = lab.broker(spec).awaitRegistered(nameServer);
     }
 
+    /** Apache RocketMQ fails requests for its statistics until it has a first sample, a second after its start. */
+    void awaitApacheStatistics() {
+        apache.awaiting("its statistics")
+                .until(() -> at(apache).runtime().stats().has("putTps"));
+    }
+
     BrokerSpec slave(Broker.Kind kind, int id) {
         return spec.as(kind).slave(id).with("brokerRole", "SLAVE").with("brokerId", Integer.toString(id));
     }

@@ -81,6 +81,7 @@ abstract class MigrationCases {
     @BeforeAll
     void startTheMaster() {
         group = new MigratingGroup(getClass(), names, kind, "brokerRole", "SYNC_MASTER");
+        group.awaitApacheStatistics();
         BrokerClient apache = group.at(group.apache);
         for (String topic : List.of("orders", "numbers", "deferred")) {
             Fixtures.createTopic(apache, topic, QUEUES);
@@ -232,6 +233,7 @@ abstract class MigrationCases {
         Files.move(pharos.child().directory().resolve("store"), store);
         group.apache.restart();
         group.apache.awaiting("the master").until(() -> group.apache.address().equals(group.master()));
+        group.awaitApacheStatistics();
         assertOldMasterServesNobody();
 
         assertThat(group.run(ABORT).failed()).contains("may have taken over", "--force");

@@ -17,6 +17,12 @@ record MigrationAbort(Members members, boolean force) {
         if (hasTakenOver()) {
             throw takenOver();
         }
+        if (members.masters().isEmpty() && !members.failures().isEmpty()) {
+            var failure = members.failures().get(0);
+            throw AdminException.rejected(
+                    "no Apache RocketMQ master of " + members.name() + " responds, and nothing was changed; "
+                            + failure.target() + " could not be checked: " + failure.detail());
+        }
         if (members.masters().size() != 1) {
             throw AdminException.rejected(members.name() + " has "
                     + members.masters().size() + " running Apache RocketMQ masters; start the one that was migrated");
