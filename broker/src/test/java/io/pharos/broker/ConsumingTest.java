@@ -186,6 +186,19 @@ class ConsumingTest {
         assertThat(connections()).contains("CONSUME_PASSIVELY", "BROADCASTING", "\"CONSUME_FROM_LAST_OFFSET\"");
     }
 
+    /** The hashes are those of Apache's clients for Go 2.1.2 and C++ 2.2.0. */
+    @ParameterizedTest
+    @CsvSource({"订单, '\"-1782228175\"'", "paid, 0"})
+    void tagsSelectEvenIfTheClientHashesThemDifferently(String tag, String hash) throws Exception {
+        first.send(broker, name, tag, "TAGS\u0001" + tag + "\u0002");
+        heartbeat(first, """
+    {'clientID':'a','consumerDataSet':[{'groupName':'NAME','subscriptionDataSet':[
+     {'topic':'NAME','subVersion':1,'subString':'TAG','tagsSet':['TAG'],'codeSet':[HASH]}]}]}
+    """.replace("TAG", tag).replace("HASH", hash));
+
+        assertThat(BrokerRig.bodies(pull(first, 0, 0))).containsExactly(tag);
+    }
+
     @Test
     void aFaultyHeartbeatEntryCostsOnlyItself() throws Exception {
         Command response = heartbeat(first, """

@@ -91,9 +91,7 @@ public final class Member {
         return !membership.isBroadcasting() && membership.isPushed();
     }
 
-    /**
-     * Selects by the tag hashes that the client sent, as Apache RocketMQ does, or by the expression if it sent none.
-     */
+    /** Selects by the subscription's tag hashes, or by its expression if it has none. */
     private static TagSelection tagsOf(Subscription subscription) {
         if (!subscription.isByTags()) {
             return TagSelection.ofSql(subscription.expression());

@@ -56,8 +56,11 @@ public record Subscription(
                 }
             }
         }
-        List<Integer> codes = tags.stream().map(String::hashCode).sorted().toList();
-        return new Subscription(topic, tags.isEmpty() ? "*" : expression, tags, codes, version, TAG, false);
+        return new Subscription(topic, tags.isEmpty() ? "*" : expression, tags, hashesOf(tags), version, TAG, false);
+    }
+
+    private static List<Integer> hashesOf(SortedSet<String> tags) {
+        return tags.stream().map(String::hashCode).sorted().toList();
     }
 
     /** A subscription by an SQL92 expression. */
@@ -145,7 +148,9 @@ public record Subscription(
                 throw Json.refused(WHAT, "it must have a topic");
             }
             Collections.sort(codes);
-            return new Subscription(topic, expression, tags, codes, version, type, classFilter);
+            // A client's own hashes may match nothing in the consume queue: Go hashes UTF-8 bytes, and C++ sends atoi(tag).
+            List<Integer> hashes = tags.isEmpty() ? codes : hashesOf(tags);
+            return new Subscription(topic, expression, tags, hashes, version, type, classFilter);
         }
 
         private static void checkTagCount(int size) {
