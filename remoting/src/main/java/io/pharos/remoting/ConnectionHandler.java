@@ -252,7 +252,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
         long elapsedNanos = shared.clock().monotonicNanos() - run.startNanos();
         shared.observer().answered(run.code(), reply.code(), run.isOneWay(), elapsedNanos);
-        Command response = run.isOneWay() ? null : Command.response(run.opaque(), reply);
+        boolean withheld = run.mustWithhold(reply);
+        if (withheld && shared.logLimiter().allows()) {
+            LOG.warn(
+                    "send-back failed, response withheld so that the consumer retries peer=[{}] code=[{}] reason=[{}]",
+                    run.connection().peer(), reply.code(), Quoted.bounded(String.valueOf(reply.remark())));
+        }
+        Command response = run.isOneWay() || withheld ? null : Command.response(run.opaque(), reply);
         LentBody lent = reply.lent();
         if (lent != null && response == null) {
             lent.release();

@@ -1,7 +1,9 @@
 package io.pharos.remoting;
 
 import io.netty.buffer.ByteBuf;
+import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,7 @@ final class RequestRun implements Consumer<Reply> {
     private final int code;
     private final int opaque;
     private final boolean oneWay;
+    private final boolean ignoresResponseCode;
     private final long startNanos;
     private final int weight;
     private final int bodyBytes;
@@ -39,6 +42,7 @@ final class RequestRun implements Consumer<Reply> {
         this.code = command.code();
         this.opaque = command.opaque();
         this.oneWay = command.isOneWay();
+        this.ignoresResponseCode = command.language() == Language.GO && code == SendBack.SPEC.code();
         this.startNanos = startNanos;
         this.weight = weight;
         this.bodyBytes = command.body().remaining();
@@ -70,6 +74,14 @@ final class RequestRun implements Consumer<Reply> {
 
     boolean isOneWay() {
         return oneWay;
+    }
+
+    /**
+     * Whether the peer would mistake this failure for success. Apache's Go client 2.1.2 commits past a failed message
+     * after any response to its send-back. It keeps the message only if the request times out.
+     */
+    boolean mustWithhold(Reply reply) {
+        return ignoresResponseCode && reply.code() != Reply.OK.code();
     }
 
     long startNanos() {
