@@ -113,7 +113,10 @@ public record SendMessage(
                 fields.intOr(names.reconsumeTimes, 0),
                 fields.flag(names.unitMode),
                 max == null ? null : (Integer) max.intValue(),
-                form == Form.BATCH || fields.flag(names.batch),
+                // Apache's C++ client 2.2.0 writes true as 1.
+                form == Form.BATCH
+                        || fields.flag(names.batch)
+                        || "1".equals(command.ext().get(names.batch)),
                 command.body());
     }
 
