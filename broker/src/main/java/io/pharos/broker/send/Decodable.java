@@ -22,10 +22,14 @@ final class Decodable {
             throw SendChecks.illegal(
                     "its flag 0x80 marks an inner batch, which is valid only for a whole batch together with 0x40");
         }
-        if ((sysFlag & SysFlag.COMPRESSED) != 0 && !isCompressed((sysFlag & SysFlag.COMPRESSION) >> 8, body)) {
+        if (hasWrongCompressionFlag(sysFlag, body)) {
             throw SendChecks.illegal("its flags 0x" + Integer.toHexString(sysFlag)
                     + " mark the body as compressed, but it has no matching header");
         }
+    }
+
+    static boolean hasWrongCompressionFlag(int sysFlag, ByteBuffer body) {
+        return (sysFlag & SysFlag.COMPRESSED) != 0 && !isCompressed((sysFlag & SysFlag.COMPRESSION) >> 8, body);
     }
 
     private static boolean isCompressed(int type, ByteBuffer body) {

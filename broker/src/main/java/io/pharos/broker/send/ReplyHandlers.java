@@ -9,6 +9,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.SysFlag;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
@@ -61,7 +62,37 @@ public final class ReplyHandlers {
         table.onEventLoop(SendMessage.REPLY, reply).onEventLoop(SendMessage.REPLY_SHORT, reply);
     }
 
-    private CompletionStage<Reply> reply(SendMessage request, Exchange exchange) {
+    /** Whether a send is a single reply. It may be empty, as all from Go's {@code CreateReplyMessage} are. */
+    static boolean isReply(SendMessage request) {
+        return !request.batch()
+                && (request.form() == SendMessage.Form.REPLY || request.form() == SendMessage.Form.REPLY_SHORT);
+    }
+
+    /** Apache's Go client 2.1.2 marks a large reply as compressed, but sends its plain body. */
+    private static SendMessage repairCompressionFlag(SendMessage sent) {
+        if (!Decodable.hasWrongCompressionFlag(sent.sysFlag(), sent.body())) {
+            return sent;
+        }
+        return new SendMessage(
+                sent.form(),
+                sent.producerGroup(),
+                sent.topic(),
+                sent.defaultTopic(),
+                sent.defaultTopicQueues(),
+                sent.queueId(),
+                sent.sysFlag() & ~(SysFlag.COMPRESSED | SysFlag.COMPRESSION),
+                sent.bornMillis(),
+                sent.flag(),
+                sent.properties(),
+                sent.reconsumeTimes(),
+                sent.unitMode(),
+                sent.maxReconsumeTimes(),
+                sent.batch(),
+                sent.body());
+    }
+
+    private CompletionStage<Reply> reply(SendMessage sent, Exchange exchange) {
+        SendMessage request = repairCompressionFlag(sent);
         // First, because it throws if the message is not allowed, and the reply must not be forwarded then.
         CompletionStage<Reply> stored =
                 sending.send(request, exchange).exceptionally(refused -> sending.unstored(request));

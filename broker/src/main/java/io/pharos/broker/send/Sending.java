@@ -215,7 +215,7 @@ public final class Sending {
     private Message admit(Message sent, SendMessage request, TopicConfig topic, boolean isStaged) {
         boolean isRetry = isRetry(topic);
         Decodable.check(sent.sysFlag(), sent.body());
-        if (!isRetry && !sent.body().hasRemaining()) {
+        if (!isRetry && !sent.body().hasRemaining() && !ReplyHandlers.isReply(request)) {
             throw illegal("the body is empty");
         }
         // Apache RocketMQ accepted NUL characters, which the store refuses, and a retry may be of such a message.

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests replies to connected and disconnected clients. */
@@ -93,6 +94,38 @@ class ReplyHandlersTest {
 
         assertThat(SendMessage.Answer.from(response.join().ext()).queueOffset()).isZero();
         assertThat(body(broker.records(TOPIC, 0).get(0))).isEqualTo("answer");
+    }
+
+    /** Go 2.1.2 sends empty replies, and large plain ones with the compression flag. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "4096, 1"})
+    void repliesOfTheGoClientArriveReadable(int size, int sysFlag) throws Exception {
+        String text = "a".repeat(size);
+        CompletableFuture<Reply> response = broker.ask(
+                new SendMessage(
+                        Form.REPLY,
+                        "go",
+                        TOPIC,
+                        "TBW102",
+                        4,
+                        0,
+                        sysFlag,
+                        5,
+                        0,
+                        PROPERTIES,
+                        0,
+                        false,
+                        0,
+                        false,
+                        bytes(text)),
+                broker.client);
+
+        PushReply push = requester.lastOf(PushReply.class);
+        assertThat(push.reply().sysFlag()).isZero();
+        assertThat(push.body()).isEqualTo(bytes(text));
+        requester.respond(responseWith(0, ""));
+        assertThat(response.join().code()).isZero();
+        assertThat(body(broker.records(TOPIC, 0).get(0))).isEqualTo(text);
     }
 
     @Test
