@@ -92,21 +92,27 @@ public record Acl(String user, List<AclEntry> entries) {
     }
 
     public byte[] encode() {
-        return Json.write(this::write);
+        return Json.write(json -> write(json, false));
     }
 
+    /** Encodes a list. Every entry has {@code sourceIps}, because Apache's dashboard 2.1.0 fails without the field. */
     public static byte[] encodeAll(Collection<Acl> acls) {
-        return Bodies.writeAll(acls, acl -> acl::write);
+        return Bodies.writeAll(acls, acl -> json -> acl.write(json, true));
     }
 
-    private void write(JsonGenerator json) throws IOException {
+    private void write(JsonGenerator json, boolean withEmptySourceIps) throws IOException {
         json.writeStartObject();
-        writePolicies(entries, json);
+        writePolicies(entries, json, withEmptySourceIps);
         json.writeStringField("subject", subjectOf(user));
         json.writeEndObject();
     }
 
     static void writePolicies(List<AclEntry> entries, JsonGenerator json) throws IOException {
+        writePolicies(entries, json, false);
+    }
+
+    private static void writePolicies(List<AclEntry> entries, JsonGenerator json, boolean withEmptySourceIps)
+            throws IOException {
         json.writeArrayFieldStart("policies");
         Map<AclEntry.Policy, List<AclEntry>> policies =
                 entries.stream().collect(Collectors.groupingBy(AclEntry::policy, TreeMap::new, Collectors.toList()));
@@ -118,7 +124,7 @@ public record Acl(String user, List<AclEntry> entries) {
                 Bodies.writeTexts(json, "actions", entry.actions());
                 json.writeStringField("decision", entry.decision());
                 json.writeStringField("resource", entry.resource().toString());
-                if (!entry.sourceIps().isEmpty()) {
+                if (withEmptySourceIps || !entry.sourceIps().isEmpty()) {
                     Bodies.writeTexts(json, "sourceIps", entry.sourceIps());
                 }
                 json.writeEndObject();
