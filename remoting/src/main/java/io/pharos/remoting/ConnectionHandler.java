@@ -256,7 +256,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (withheld && shared.logLimiter().allows()) {
             LOG.warn(
                     "send-back failed, response withheld so that the consumer retries peer=[{}] code=[{}] reason=[{}]",
-                    run.connection().peer(), reply.code(), Quoted.bounded(String.valueOf(reply.remark())));
+                    run.connection().peer(),
+                    reply.code(),
+                    Quoted.bounded(String.valueOf(reply.remark())));
         }
         Command response = run.isOneWay() || withheld ? null : Command.response(run.opaque(), reply);
         LentBody lent = reply.lent();

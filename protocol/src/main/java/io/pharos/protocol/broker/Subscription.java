@@ -148,7 +148,8 @@ public record Subscription(
                 throw Json.refused(WHAT, "it must have a topic");
             }
             Collections.sort(codes);
-            // A client's own hashes may match nothing in the consume queue: Go hashes UTF-8 bytes, and C++ sends atoi(tag).
+            // A client's own hashes may match nothing in the consume queue: Go hashes UTF-8 bytes, and C++ sends
+            // atoi(tag).
             List<Integer> hashes = tags.isEmpty() ? codes : hashesOf(tags);
             return new Subscription(topic, expression, tags, hashes, version, type, classFilter);
         }
