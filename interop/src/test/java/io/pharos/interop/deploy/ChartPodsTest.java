@@ -158,6 +158,8 @@ class ChartPodsTest {
         kubelet.store(release);
         Node template = Helm.find(release, "StatefulSet", "pharos-nameserver").at("spec.template");
         Pod alone = kubelet.create("pharos-nameserver-0", template);
+        // An earlier container of this pod has left the file.
+        alone.exec("touch", "/run/pharos/stop-now").succeed();
         alone.start();
         Kubelet.until("the start", () -> alone.passes("startupProbe"));
         List<String> hook = alone.container().texts("lifecycle.preStop.exec.command");
