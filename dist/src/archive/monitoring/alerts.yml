@@ -187,6 +187,23 @@ groups:
           summary: "{{ $labels.instance }} has queues that no consumer pulls."
           runbook: docs/operations/monitoring.md#pharosstuckqueues
 
+      - alert: PharosMessagesSkipped
+        expr: |
+          increase(pharos_passed_over_messages[10m]) > 0
+          or (pharos_passed_over_messages > 0 unless pharos_passed_over_messages offset 10m)
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.consumer_group }} skips messages, because its members subscribe differently."
+          runbook: docs/operations/monitoring.md#pharosmessagesskipped
+
+      - alert: PharosWritesFenced
+        expr: max by (job, namespace, release) (pharos_fences) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "A fence has stopped writes for an hour."
+          runbook: docs/operations/monitoring.md#pharoswritesfenced
+
       - alert: PharosDeadLetters
         expr: |
           increase(rocketmq_send_to_dlq_messages_total[10m]) > 0

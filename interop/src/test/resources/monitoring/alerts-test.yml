@@ -387,3 +387,29 @@ tests:
             exp_annotations:
               summary: broker-a has no master, so sends to it fail.
               runbook: docs/operations/monitoring.md#pharosnomaster
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_passed_over_messages{job="pharos",instance="a",consumer_group="g"}', values: _x21 5x30}
+    alert_rule_test:
+      - {alertname: PharosMessagesSkipped, eval_time: 20m}
+      - alertname: PharosMessagesSkipped
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, instance: a, consumer_group: g}
+            exp_annotations:
+              summary: g skips messages, because its members subscribe differently.
+              runbook: docs/operations/monitoring.md#pharosmessagesskipped
+      - {alertname: PharosMessagesSkipped, eval_time: 40m}
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_fences{job="pharos",instance="a"}', values: 0x20 1x70}
+      - {series: 'pharos_fences{job="pharos",instance="b"}', values: 0x20 1x70}
+    alert_rule_test:
+      - {alertname: PharosWritesFenced, eval_time: 70m}
+      - alertname: PharosWritesFenced
+        eval_time: 85m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos}
+            exp_annotations:
+              summary: A fence has stopped writes for an hour.
+              runbook: docs/operations/monitoring.md#pharoswritesfenced

@@ -52,10 +52,11 @@ class PrometheusTest {
                         "three replicas",
                         () -> !query("pharos:healthy_replicas:count == 3").isEmpty());
                 assertDashboardHasData(client);
-                // A topic gets this series with its first discarded transaction. MirrorCommandsTest reads those of
-                // regions.
+                // Two series begin with the first discarded transaction or skipped message.
+                // MirrorCommandsTest reads those of regions.
                 assertThat(Monitoring.metrics())
                         .filteredOn(name -> !name.equals("pharos_discarded_transactions_total")
+                                && !name.equals("pharos_passed_over_messages")
                                 && !name.startsWith("pharos_mirror_"))
                         .allSatisfy(name -> assertThat(query("{__name__=~'" + name + "(_count)?'}"))
                                 .as(name)
