@@ -54,6 +54,7 @@ final class TestCluster implements AutoCloseable {
     private final NameServer nameServer;
     private final AdminConfig config;
     private final Deque<Runnable> cleanup = new ArrayDeque<>();
+    private final Map<String, Runnable> brokerStops = new HashMap<>();
 
     TestCluster(Path directory) throws Exception {
         this.directory = directory;
@@ -140,8 +141,16 @@ final class TestCluster implements AutoCloseable {
         flags.putAll(Map.of("maxHashSlotNum", "1000", "maxIndexNum", "40000"));
         flags.putAll(settings);
         Broker broker = Broker.start(BrokerConfig.reader().flags(flags).build(), Clock.system());
-        cleanup.push(broker::close);
+        Runnable stop = broker::close;
+        cleanup.push(stop);
+        brokerStops.put(name, stop);
         return broker.address();
+    }
+
+    void stopBroker(String name) {
+        Runnable stop = brokerStops.remove(name);
+        cleanup.remove(stop);
+        stop.run();
     }
 
     /** Tells the name server that a broker runs at an address. */

@@ -21,6 +21,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,35 @@ public final class OffsetReset {
 
     public List<Outcome> apply() {
         return discovery.change(new Partial<>(moves, List.of()), this::applyTo);
+    }
+
+    /**
+     * Applies the reset, but skips no message that an earlier preview did not count.
+     *
+     * @param previewed for each broker, the new offsets of that preview by queue id
+     * @throws AdminException before any change, if messages would be skipped in a queue that the preview lacks
+     */
+    public List<Outcome> applyWithin(Map<String, List<Long>> previewed) {
+        Map<BrokerClient, List<Move>> limited = new LinkedHashMap<>();
+        moves.forEach((broker, planned) -> limited.put(
+                broker,
+                planned.stream()
+                        .map(move -> limit(move, previewed.getOrDefault(move.broker(), List.of())))
+                        .toList()));
+        return discovery.change(new Partial<>(limited, List.of()), this::applyTo);
+    }
+
+    private static Move limit(Move move, List<Long> previewed) {
+        if (move.skipped() == 0) {
+            return move;
+        }
+        if (move.queueId() >= previewed.size()) {
+            throw AdminException.rejected("the preview lacks queue " + move.queueId() + " of " + move.broker()
+                    + ", where the reset would skip " + move.skipped() + " messages; check the new preview");
+        }
+        long start = move.to() - move.skipped();
+        long to = Math.max(start, Math.min(move.to(), previewed.get(move.queueId())));
+        return new Move(move.broker(), move.queueId(), move.from(), to, 0, to - start);
     }
 
     private List<Move> plan(BrokerClient broker, TopicConfig config) {

@@ -28,6 +28,7 @@ public final class ClusterApi implements AutoCloseable {
     public void register(Routes routes) {
         Snapshots snapshots = new Snapshots(reader);
         routes.afterChange(snapshots::invalidate);
+        routes.reportMissing(snapshots.deadGroups::get);
         new OverviewApi(snapshots, reader.clock()).register(routes);
         new TopicApi(reader, writer, snapshots).register(routes);
         new GroupApi(reader, writer, snapshots).register(routes);

@@ -14,7 +14,6 @@ import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** The routes under {@code /api/groups}, except those for dead letters. */
@@ -34,11 +33,10 @@ final class GroupApi {
         routes.read("/api/groups/{group}", this::describe);
         routes.read(
                 "/api/groups/{group}/reset",
-                input -> Map.of("preview", plan(input).preview()));
-        routes.change(
-                HandlerType.POST,
-                "/api/groups/{group}/reset",
-                input -> plan(input).apply());
+                input -> Routes.report(
+                        "preview",
+                        new Partial<>(plan(input.allow("topic", "to")).preview(), List.of())));
+        routes.change(HandlerType.POST, "/api/groups/{group}/reset", this::reset);
         routes.change(HandlerType.DELETE, "/api/groups/{group}", this::delete);
     }
 
@@ -66,8 +64,13 @@ final class GroupApi {
         return Routes.report("group", QueueAges.describe(reader, Scope.ALL, input.path("group")));
     }
 
+    private List<Outcome> reset(Input input) {
+        OffsetReset reset = plan(input.allow("topic", "to", "previewed"));
+        return input.has("previewed") ? reset.applyWithin(input.offsets("previewed")) : reset.apply();
+    }
+
     private OffsetReset plan(Input input) {
-        String topic = input.allow("topic", "to").required("topic");
+        String topic = input.required("topic");
         Instant time = switch (input.required("to")) {
             case "earliest" -> Instant.EPOCH;
             case "latest" -> null;

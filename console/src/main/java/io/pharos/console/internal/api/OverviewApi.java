@@ -66,7 +66,7 @@ final class OverviewApi {
     private @Nullable Long lag() {
         try {
             Partial<List<GroupAdmin.Summary>> groups = snapshots.userGroups.get();
-            if (!groups.failures().isEmpty()) {
+            if (!groups.failures().isEmpty() || !snapshots.deadGroups.get().isEmpty()) {
                 return null;
             }
             // Broadcasting groups have no lag on the brokers.

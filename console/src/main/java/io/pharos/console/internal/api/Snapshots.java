@@ -2,12 +2,14 @@ package io.pharos.console.internal.api;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import java.time.Duration;
@@ -31,6 +33,9 @@ final class Snapshots {
     final Snapshot<Partial<List<GroupAdmin.Summary>>> userGroups;
     final Snapshot<List<Finding>> findings;
 
+    /** The broker groups that are down and not drained. No route has them, so no other read fails for them. */
+    final Snapshot<List<Outcome>> deadGroups;
+
     private final AdminClient client;
     private final Cache<Set<String>, Snapshot<Partial<List<GroupAdmin.Summary>>>> groupPages =
             Caffeine.newBuilder().maximumSize(MAX_GROUP_PAGES).build();
@@ -43,6 +48,13 @@ final class Snapshots {
         groupNames = new Snapshot<>(client.clock(), MAX_AGE, () -> new GroupAdmin(client).names(Scope.ALL));
         userGroups = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new GroupAdmin(client).list(Scope.ALL, false));
         findings = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new Doctor(client).examine());
+        deadGroups = new Snapshot<>(
+                client.clock(),
+                MAX_AGE,
+                () -> DeadGroup.missedBy(client, Scope.ALL).stream()
+                        .map(dead -> new Outcome(
+                                dead.name(), false, dead.name() + " " + dead.problem() + "; changes do not reach it"))
+                        .toList());
     }
 
     Partial<List<GroupAdmin.Summary>> groups(Set<String> names) {
@@ -55,7 +67,7 @@ final class Snapshots {
     }
 
     void invalidate() {
-        Stream.<Snapshot<?>>of(topology, userTopics, allTopics, groupNames, userGroups, findings)
+        Stream.<Snapshot<?>>of(topology, userTopics, allTopics, groupNames, userGroups, findings, deadGroups)
                 .forEach(Snapshot::invalidate);
         groupPages.invalidateAll();
     }

@@ -12,11 +12,14 @@ import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.Sessions;
 import io.pharos.console.internal.auth.Sessions.User;
 import io.pharos.protocol.frame.Quoted;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +36,7 @@ public final class Routes {
     private final RoutesConfig config;
     private final Sessions sessions;
     private Runnable afterChange = () -> {};
+    private Supplier<List<Outcome>> missing = List::of;
 
     public Routes(RoutesConfig config, Sessions sessions) {
         this.config = config;
@@ -49,7 +53,7 @@ public final class Routes {
     public void read(String path, Function<Input, Object> handler) {
         config.get(path, context -> {
             user(context);
-            respond(context, handler.apply(Input.ofQuery(context)));
+            respond(context, withMissing(handler.apply(Input.ofQuery(context))));
         });
     }
 
@@ -57,7 +61,7 @@ public final class Routes {
     public void readByPost(String path, Function<Input, Object> handler) {
         config.post(path, context -> {
             user(context);
-            respond(context, handler.apply(body(context)));
+            respond(context, withMissing(handler.apply(body(context))));
         });
     }
 
@@ -73,7 +77,7 @@ public final class Routes {
                 }
                 List<Outcome> outcomes = ApiException.requireSuccess(handler.apply(input), null);
                 Audit.log(context, user.name(), input, 200, targets(outcomes));
-                respond(context, Map.of("outcomes", outcomes));
+                respond(context, Map.of("outcomes", outcomes, "missing", missing.get()));
             } catch (RuntimeException failure) {
                 ApiException error = translate(failure, context);
                 Audit.log(context, user.name(), input, error.status(), "failed");
@@ -87,6 +91,23 @@ public final class Routes {
     /** Runs after every change, also a failed one, which may have reached some servers. */
     public void afterChange(Runnable listener) {
         afterChange = listener;
+    }
+
+    /** Names the servers that no handler can find: in the {@code failures} of reads, and as {@code missing} after changes. */
+    public void reportMissing(Supplier<List<Outcome>> servers) {
+        missing = servers;
+    }
+
+    private Object withMissing(Object body) {
+        if (body instanceof Map<?, ?> fields && fields.get("failures") instanceof List<?> failures) {
+            Map<Object, Object> all = new LinkedHashMap<>(fields);
+            all.put(
+                    "failures",
+                    Stream.<Object>concat(missing.get().stream(), failures.stream())
+                            .toList());
+            return all;
+        }
+        return body;
     }
 
     /** A handler that needs no session. */

@@ -11,6 +11,7 @@ import { emptyState, errorState, loaded, loading } from "../ui/states.js";
 import { masterOf, topology } from "./topology.js";
 
 const MAX_FINDINGS = 100;
+const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable"];
 const GROUP_CHECKS = ["duplicate_client_id", "mixed_subscriptions", "stuck_queue"];
 
 /** @returns {Record<string, string>} */
@@ -25,10 +26,13 @@ const checkNames = () => ({
     mixed_subscriptions: t("Mixed subscriptions"),
     stuck_queue: t("Stuck queue"),
     no_master: t("No master"),
+    group_down: t("Broker group down"),
     replication: t("Replication"),
     sync_state_set: t("Sync state set"),
     controller: t("Controller"),
     mirror: t("Second region"),
+    access: t("Access control"),
+    quotas_differ: t("Quotas differ"),
     not_checked: t("Not checked"),
 });
 
@@ -39,7 +43,7 @@ function findingItem({ check, subject, problem, remedy }) {
         : el("span.name", subject);
     return el(
         "li.finding",
-        { class: check === "unreachable" && "bad" },
+        { class: OUTAGE_CHECKS.includes(check) && "bad" },
         icon("warning"),
         el(
             "div.grow",
@@ -54,7 +58,10 @@ function Doctor() {
     /** @type {Resource<{findings: Api.Finding[]}>} */
     const { data, error } = useResource("/doctor", { intervalMillis: 10_000 });
     if (error || !data) return card(t("Health checks"), null, error ? errorState(error) : loading());
-    const { findings } = data;
+    const findings = [
+        ...data.findings.filter(({ check }) => OUTAGE_CHECKS.includes(check)),
+        ...data.findings.filter(({ check }) => !OUTAGE_CHECKS.includes(check)),
+    ];
     return card(
         t("Health checks"),
         findings.length > 0 && badge("warn", findings.length),

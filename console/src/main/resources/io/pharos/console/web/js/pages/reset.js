@@ -7,7 +7,7 @@ import { t } from "../i18n.js";
 import { path, withQuery } from "../router.js";
 import { formDialog } from "../ui/dialog.js";
 import { FieldError, field } from "../ui/form.js";
-import { banner, loading } from "../ui/states.js";
+import { banner, incomplete, loading } from "../ui/states.js";
 import { pagedTable } from "../ui/table.js";
 import { toast } from "../ui/toast.js";
 
@@ -36,6 +36,14 @@ function preview(moves) {
     ];
 }
 
+/** @param {Api.Move[]} moves */
+function newOffsets(moves) {
+    const brokers = [...new Set(moves.map((move) => move.broker))];
+    return Object.fromEntries(
+        brokers.map((name) => [name, moves.filter((move) => move.broker === name).map((move) => move.to)]),
+    );
+}
+
 /**
  * Applies a reset only after its preview has been shown.
  * @param {{group: string, topics: string[], onClose: () => void}} props
@@ -50,10 +58,10 @@ export function ResetOffsets({ group, topics, onClose }) {
     );
     const target = path`/groups/${group}/reset`;
     const fields = { topic: values.topic, to: values.position === "time" ? toInstant(values.to) : values.position };
-    /** @type {Resource<{preview: Api.Move[]}>} */
+    /** @type {Resource<{preview: Api.Move[], failures: Api.Outcome[]}>} */
     const { data, error } = useResource(withQuery(target, fields));
     const onSubmit = async () => {
-        await change("POST", target, fields);
+        await change("POST", target, { ...fields, previewed: newOffsets(data?.preview ?? []) });
         toast(t("Reset the offsets of {0}", group));
     };
     const positions = {
@@ -94,6 +102,7 @@ export function ResetOffsets({ group, topics, onClose }) {
                     attributes: { step: 1 },
                 }),
         ),
+        incomplete(data?.failures),
         error ? problem : data ? preview(data.preview) : loading(),
     );
 }

@@ -1,0 +1,84 @@
+package io.pharos.console.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.DeadGroup;
+import io.pharos.admin.internal.cluster.Scope;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cluster changes while an operator uses the console. */
+class OutageTest {
+    private static final String RESET = "/groups/billing/reset";
+
+    private TestCluster cluster;
+    private BrokerClient first;
+    private BrokerClient second;
+    private ApiClient api;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory);
+        first = cluster.startBroker("a", Map.of());
+        second = cluster.startBroker("b", Map.of());
+        cluster.createTopic("orders", 1);
+        for (BrokerClient broker : List.of(first, second)) {
+            TestCluster.send(broker, "orders", "old");
+            TestCluster.commit(broker, "billing", "orders", 0);
+        }
+        api = new ApiClient(cluster.startConsole());
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void resetSkipsOnlyWhatItsPreviewCounted() throws Exception {
+        TestCluster.send(first, "orders", "after the preview");
+
+        assertThat(api.expect(409, "POST", RESET, "{'topic':'orders','to':'latest','previewed':{'a':[1]}}")
+                        .get("error")
+                        .asText())
+                .contains("the preview lacks queue 0 of b");
+        assertThat(first.offsets().get("billing", "orders", 0)).isZero();
+
+        api.expect(200, "POST", RESET, "{'topic':'orders','to':'latest','previewed':{'a':[1],'b':[1]}}");
+        assertThat(first.offsets().get("billing", "orders", 0)).isEqualTo(1);
+        assertThat(second.offsets().get("billing", "orders", 0)).isEqualTo(1);
+    }
+
+    @Test
+    void deadGroupIsNamedAndMakesTheTotalLagUnknown() throws Exception {
+        cluster.stopBroker("b");
+        await().atMost(TestCluster.TIMEOUT)
+                .until(() -> !DeadGroup.missedBy(cluster.admin, Scope.ALL).isEmpty());
+
+        for (String path : List.of(
+                "/cluster",
+                "/topics",
+                "/topics/orders",
+                "/topics/orders/messages?key=k",
+                "/groups",
+                "/groups/billing",
+                "/groups/billing/dead-letters",
+                RESET + "?topic=orders&to=latest",
+                "/storage",
+                "/quotas")) {
+            assertThat(api.get(path).at("/failures/0/target").asText()).as(path).isEqualTo("b");
+        }
+        assertThat(api.get("/samples").at("/samples/0/lag").isNull()).isTrue();
+        assertThat(api.expect(200, "POST", RESET, "{'topic':'orders','to':'earliest'}")
+                        .at("/missing/0/target")
+                        .asText())
+                .isEqualTo("b");
+    }
+}
