@@ -215,6 +215,18 @@ class DiskFaultsTest {
     }
 
     @Test
+    void doctorReportsACorruptMessageOfABrokerWithoutReplicas() throws Exception {
+        List<String> sent = groupWithMessages(1, 5, LARGE, "enableControllerMode=false");
+        rig.stop(1);
+        flip(rig.segment(1, 0), 400_000);
+        rig.start(1);
+
+        sent.remove("m1");
+        rig.awaitMessagesEverywhere(sent);
+        rig.awaitOutput("doctor", "[disk] b: corrupt messages that consumers have skipped since its start: 1");
+    }
+
+    @Test
     void replicaThatLostItsSnapshotsCopiesTheState() throws Exception {
         groupWithMessages(3, 1, 10);
         rig.send(1, "timer", 4, 10, "TIMER_DELAY_SEC=3600");

@@ -162,6 +162,41 @@ class RestartTest {
         assertThat(rig.run("fence list")).doesNotContain("restart");
     }
 
+    /** The command cannot tell a server that was down from one that was frozen. */
+    @Test
+    void returnOfAnUnresponsiveServerIsNoRestart() throws Exception {
+        rig = new ReplicaRig(directory, 3);
+        rig.awaitOutput("controller remove n7", "does not exist");
+        rig.stopNameServer(1);
+        assertThat(rig.run("restart --exec false")).contains(rig.nameServer(1) + " exited with 1");
+        rig.startNameServers();
+        assertThat(rig.run("restart --resume --exec false")).contains(rig.nameServer(1) + " exited with 1");
+
+        rig.stopNameServer(1);
+        CompletableFuture<String> manual = start("restart --start-over");
+        awaitDetail(rig.nameServer(1) + " does not respond");
+        rig.startNameServers();
+        for (int machine = 1; machine <= 3; machine++) {
+            awaitDetail("restart " + rig.nameServer(machine) + " now");
+            restart("nameserver", rig.nameServer(machine));
+        }
+        assertThat(manual.join()).contains("Restarted 3 servers");
+    }
+
+    @Test
+    void deadGroupIsNamedBesideBrokersWithoutAController() throws Exception {
+        rig = new ReplicaRig(directory, 1, "minInSyncReplicas=1");
+        rig.start(1, "enableControllerMode=false");
+        rig.start(2, "brokerName=lost");
+        rig.awaitOutput("topic create orders --broker lost", " ok ");
+        rig.stop(2);
+
+        rig.awaitOutput("doctor", "[group_down] lost", address(2) + " is not running");
+        rig.awaitOutput("restart --dry-run", "restart: lost would not be restarted");
+        rig.awaitOutput("cluster", "this command misses lost");
+        rig.awaitOutput("dlq list", "this command misses lost");
+    }
+
     @Test
     void deadGroupIsNamedUntilItIsRemoved() throws Exception {
         rig = new ReplicaRig(directory, 1, "minInSyncReplicas=1");

@@ -75,6 +75,17 @@ public record BrokerRuntime(KeyValues stats) {
         return stats.has(key) ? stats.get(key, text -> Long.parseLong(text.split(",", 2)[0])) : 0;
     }
 
+    /** Why its disk accepts no sends, whatever its role; null if it does, or if the broker does not report that. */
+    public @Nullable String storeProblem() {
+        return stats.values().get("pharosStoreProblem");
+    }
+
+    /** The corrupt messages that consumers have skipped since its start; 0 if the broker does not report them. */
+    public long corruptMessages() {
+        String key = "pharosCorruptMessages";
+        return stats.has(key) ? stats.number(key) : 0;
+    }
+
     /** Usage of the fullest disk; null if the broker cannot measure it. */
     public @Nullable Integer diskPercent() {
         double ratio = Stream.of("commitLogDiskRatio", "consumeQueueDiskRatio")

@@ -75,6 +75,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
      * @param up whether it responded
      * @param lagBytes how far a slave's commit log is behind its master's
      * @param build of a replica that is down, the feature level that the controller has last heard
+     * @param storeProblem why its disk accepts no sends. It may still be in sync, but it is not elected.
      */
     public record Replica(
             long id,
@@ -85,7 +86,8 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
             @Nullable Long lagBytes,
             @Nullable String problem,
             @Nullable LogSummary log,
-            @Nullable Build build) {
+            @Nullable Build build,
+            @Nullable String storeProblem) {
         /** A replica whose build is unknown. */
         public Replica(
                 long id,
@@ -96,7 +98,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                 @Nullable Long lagBytes,
                 @Nullable String problem,
                 @Nullable LogSummary log) {
-            this(id, role, address, up, inSync, lagBytes, problem, log, null);
+            this(id, role, address, up, inSync, lagBytes, problem, log, null, null);
         }
 
         /** A replica whose log is unknown. */
@@ -161,6 +163,22 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                 voters);
     }
 
+    /**
+     * The groups, with those that only a controller knows even if no running broker names a controller. That case needs
+     * the right to read the name servers' configuration.
+     */
+    public List<Group> groupsWithUnregistered(AdminClient client, Collection<ClusterInfo> views) {
+        if (!controllers.isEmpty()) {
+            return groups;
+        }
+        Set<String> registered = new TreeSet<>();
+        views.forEach(view -> registered.addAll(view.brokers().keySet()));
+        ControllerAdmin admin = new ControllerAdmin(client);
+        return Stream.concat(
+                        groups.stream(), unregistered(admin, admin.voters(admin.inNameServers()), registered).stream())
+                .toList();
+    }
+
     /** The groups that a controller knows, and no name server does. */
     private static List<Group> unregistered(
             ControllerAdmin admin, List<ControllerAdmin.Voter> voters, Set<String> registered) {
@@ -199,7 +217,8 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                 null,
                 member.alive() ? "not registered with the name servers" : "not running",
                 null,
-                lastBuild(known, member.id()));
+                lastBuild(known, member.id()),
+                null);
     }
 
     private static boolean isReplicated(Group group) {
@@ -284,7 +303,8 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                     master || end == null || masterEnd == null ? null : Long.valueOf(Math.max(0, masterEnd - end)),
                     report.failure == null ? report.values.get(PROBLEM) : report.failure,
                     LogSummary.of(report.values),
-                    report.failure == null ? report.runtime().build() : lastBuild(known, id)));
+                    report.failure == null ? report.runtime().build() : lastBuild(known, id),
+                    report.runtime().storeProblem()));
         }
         for (GetSyncStateData.Replica member : known) {
             if (replicas.stream().noneMatch(replica -> replica.id == member.id())) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.BrokerRuntime;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
@@ -14,7 +15,6 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.namesrv.GetAllTopicList;
 import io.pharos.protocol.route.ClusterInfo;
@@ -104,16 +104,20 @@ public final class Doctor {
                     "advertises " + master + ", which other hosts cannot reach",
                     "set brokerIP1 to an address that clients can reach"));
         }
-        client.gather(broker.ref().slaves(), slave -> client.call(slave, new GetBrokerConfig()))
-                .failures()
-                .forEach(failure -> findings.add(unreachable(broker, failure.detail())));
+        Partial<Map<String, List<Finding>>> slaves = client.gather(broker.ref().slaves(), address -> {
+            BrokerClient slave =
+                    new BrokerClient(client, new BrokerRef(broker.ref().cluster(), broker.name(), address, List.of()));
+            return store(broker.name() + " at " + address, slave.runtime(), slave.config());
+        });
+        slaves.value().values().forEach(findings::addAll);
+        slaves.failures().forEach(failure -> findings.add(unreachable(broker, failure.detail())));
         if (master == null) {
             // ReplicationChecks reports it.
             return findings;
         }
         try {
             KeyValues config = broker.config();
-            disk(broker.name(), broker.runtime(), config).ifPresent(findings::add);
+            findings.addAll(store(broker.name(), broker.runtime(), config));
             findings.addAll(StorageChecks.examine(broker, config));
             String remedy = new ApacheFence(config.values()).isSet()
                     ? ReplicationChecks.finishMigration(broker.name())
@@ -142,6 +146,28 @@ public final class Doctor {
         return discovery.nameServersStopping(broker).stream()
                 .findFirst()
                 .map(address -> "is not writable in the routes of " + address);
+    }
+
+    /** Checks the local store of one broker process. */
+    static List<Finding> store(String subject, BrokerRuntime runtime, KeyValues config) {
+        List<Finding> findings = new ArrayList<>();
+        disk(subject, runtime, config).ifPresent(findings::add);
+        String problem = runtime.storeProblem();
+        if (problem != null) {
+            findings.add(new Finding(
+                    Check.DISK,
+                    subject,
+                    "cannot accept sends: " + problem,
+                    "free space; after an I/O error, repair the disk and restart the broker"));
+        }
+        if (runtime.corruptMessages() > 0) {
+            findings.add(new Finding(
+                    Check.DISK,
+                    subject,
+                    "corrupt messages that consumers have skipped since its start: " + runtime.corruptMessages(),
+                    "see their positions in the broker's log, and check or replace the disk"));
+        }
+        return findings;
     }
 
     static Optional<Finding> disk(String broker, BrokerRuntime runtime, KeyValues config) {

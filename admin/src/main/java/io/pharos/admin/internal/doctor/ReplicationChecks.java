@@ -29,7 +29,7 @@ final class ReplicationChecks {
     static List<Finding> examine(AdminClient client, Map<String, ClusterInfo> views) {
         ReplicaGroups cluster = ReplicaGroups.read(client, views.values(), Set.of());
         List<Finding> findings = new ArrayList<>();
-        DeadGroup.find(client, views, cluster.groups())
+        DeadGroup.find(client, views, cluster.groupsWithUnregistered(client, views.values()))
                 .forEach(dead ->
                         findings.add(new Finding(Check.GROUP_DOWN, dead.name(), dead.problem(), dead.remedy())));
         findings.addAll(examine(cluster));
@@ -94,14 +94,17 @@ final class ReplicationChecks {
         String fixedRoles = group.replicas().stream().anyMatch(replica -> replica.id() == ApacheFence.RETIRED_ID)
                 ? "if the Pharos master is down, start it; otherwise " + finishMigration(group.name())
                 : "start the master, or restart a slave with brokerId=0 and a master's brokerRole";
+        boolean diskPreventsElection = group.replicas().stream()
+                .anyMatch(replica -> replica.storeProblem() != null && Boolean.TRUE.equals(replica.inSync()));
+        String controlled = diskPreventsElection
+                ? "free or repair the disks of its sync state set, and start the members that are down; a replica whose disk rejects sends is not elected"
+                : "start the members of its sync state set; if they are lost, run 'pharos broker elect " + group.name()
+                        + " --force', which picks the best log and shows what would be lost";
         return new Finding(
                 Check.NO_MASTER,
                 group.name(),
                 "has no master, so it accepts no messages",
-                group.controllers().isEmpty()
-                        ? fixedRoles
-                        : "start the members of its sync state set; if they are lost, run 'pharos broker elect "
-                                + group.name() + " --force', which picks the best log and shows what would be lost");
+                group.controllers().isEmpty() ? fixedRoles : controlled);
     }
 
     private static Optional<Finding> syncStateSet(ReplicaGroups.Group group) {

@@ -126,6 +126,11 @@ record ClusterView(
         return replica.up() && replica.problem() == null && !Boolean.FALSE.equals(replica.inSync());
     }
 
+    /** Whether a slave could accept sends as the master. */
+    static boolean canTakeOver(Replica replica) {
+        return replica.role() == Topology.Role.SLAVE && isHealthy(replica) && replica.storeProblem() == null;
+    }
+
     static Optional<Replica> master(Group group) {
         return group.replicas().stream()
                 .filter(replica -> replica.role() == Topology.Role.MASTER)

@@ -3,7 +3,6 @@ package io.pharos.admin.internal.restart;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
 import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
-import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.rpc.AdminClient;
 import java.util.Comparator;
 import java.util.List;
@@ -70,7 +69,7 @@ record Masters(AdminClient client, Waiter waiter) {
 
     private static Optional<Replica> successor(Group group, Map<String, Long> masters) {
         return group.replicas().stream()
-                .filter(replica -> replica.role() == Topology.Role.SLAVE && ClusterView.isHealthy(replica))
+                .filter(ClusterView::canTakeOver)
                 .min(Comparator.comparingLong(replica -> count(masters, replica)));
     }
 

@@ -16,10 +16,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -134,8 +133,11 @@ public final class RollingRestart {
         StopRules rules = new StopRules(client, cluster);
         List<String> problems = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        for (DeadGroup dead :
-                DeadGroup.find(client, cluster.views(), cluster.replication().groups())) {
+        for (DeadGroup dead : DeadGroup.find(
+                client,
+                cluster.views(),
+                cluster.replication()
+                        .groupsWithUnregistered(client, cluster.views().values()))) {
             if (status.steps().stream().noneMatch(step -> step.server().group().equals(dead.name()))) {
                 (dead.controlled() && !dead.drained() ? problems : warnings)
                         .add(dead.name() + " would not be restarted: it " + dead.problem() + "; " + dead.remedy());
@@ -207,7 +209,19 @@ public final class RollingRestart {
             stopWrites(server);
             stopping.acquire(options.force());
             new Masters(client, waiter).moveAway(server);
-            String before = runOf(server);
+            String current = runOf(server);
+            String before = current.equals(Runs.DOWN) && !step.run().isEmpty() ? step.run() : current;
+            if (before.equals(Runs.DOWN) && options.action() == null) {
+                // Nothing could show that it returns in a new process.
+                stopping.release();
+                report("start " + server.address() + " if it is down; its restart follows when it is ready");
+                waiter.until(() -> runOf(server).equals(Runs.DOWN)
+                        ? Refusal.forNow(server.address() + " does not respond")
+                        : Optional.empty());
+                awaitReady(server::equals);
+                restart(index);
+                return;
+            }
             save(status.with(index, new Step(server, before, false)));
             replaceProcess(stopping, server, before);
             restartedCount++;
@@ -223,16 +237,17 @@ public final class RollingRestart {
         if (action != null) {
             stopping.perform(action, server);
         }
-        // An older name server does not identify its run. Its command's exit code, or a gap in its responses, must do.
-        AtomicReference<String> last =
-                new AtomicReference<>(action != null && before.equals(Runs.UNKNOWN) ? Runs.DOWN : before);
+        // An unresponsive server, or an older name server, has not identified its run. The command's exit code must do,
+        // or else a gap in the name server's responses.
+        boolean unidentified = before.equals(Runs.UNKNOWN) || before.equals(Runs.DOWN);
+        AtomicBoolean stopped = new AtomicBoolean(unidentified && action != null);
         stopping.until(() -> {
             String now = runOf(server);
-            if (Runs.restarted(Objects.requireNonNull(last.get()), now)) {
+            if (stopped.get() ? !now.equals(Runs.DOWN) : Runs.restarted(before, now)) {
                 return Optional.empty();
             }
             if (now.equals(Runs.DOWN)) {
-                last.compareAndSet(Runs.UNKNOWN, now);
+                stopped.set(unidentified);
                 return Refusal.forNow(server.address() + " does not respond");
             }
             return Refusal.forNow(

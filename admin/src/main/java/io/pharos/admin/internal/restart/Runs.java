@@ -31,8 +31,8 @@ final class Runs {
         }
     }
 
-    /** Whether a server runs in another process than before. */
+    /** Whether a server is known to run in another process. One that did not respond may only have been frozen or cut off. */
     static boolean restarted(String before, String now) {
-        return !now.equals(DOWN) && !now.equals(before);
+        return !before.equals(DOWN) && !now.equals(DOWN) && !now.equals(before);
     }
 }

@@ -135,7 +135,7 @@ record StopRules(AdminClient client, ClusterView cluster) {
                 .toList();
         int remaining = others.size() - faulty.size();
         if (remaining >= needed) {
-            return Optional.empty();
+            return successor(group, address);
         }
         String reason = group.name() + " needs " + needed + " replicas in sync, and would have " + remaining;
         return faulty.isEmpty()
@@ -145,6 +145,21 @@ record StopRules(AdminClient client, ClusterView cluster) {
                                 .map(replica -> replica.address() + " ("
                                         + requireNonNullElse(replica.problem(), "not in sync") + ")")
                                 .collect(Collectors.joining(", ")));
+    }
+
+    /** A slave with a full disk stays in sync, but is not elected. A master that rejects sends itself needs no successor. */
+    private static Optional<Refusal> successor(Group group, String address) {
+        Replica master = ClusterView.master(group).orElseThrow();
+        if (!master.address().equals(address)
+                || master.storeProblem() != null
+                || group.replicas().stream().anyMatch(ClusterView::canTakeOver)) {
+            return Optional.empty();
+        }
+        return Refusal.forNow("no slave of " + group.name() + " can become the master: "
+                + group.replicas().stream()
+                        .filter(replica -> replica.storeProblem() != null)
+                        .map(replica -> replica.address() + " (" + replica.storeProblem() + ")")
+                        .collect(Collectors.joining(", ")));
     }
 
     /** Producers are gone when the broker rejects them, or when its routes have been read-only for one route refresh. */

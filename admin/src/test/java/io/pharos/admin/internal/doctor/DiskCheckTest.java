@@ -16,6 +16,16 @@ class DiskCheckTest {
         assertThat(check("0.81")).map(Finding::problem).contains("disk is 81% full, above diskMaxUsedSpaceRatio=80");
     }
 
+    @Test
+    void reportsAFailingDiskThatIsNotFull() {
+        KeyValues values = new KeyValues(
+                "b", new TreeMap<>(Map.of("commitLogDiskRatio", "0.1", "pharosStoreProblem", "flush failed")));
+
+        assertThat(Doctor.store("b", new BrokerRuntime(values), values))
+                .map(Finding::problem)
+                .containsExactly("cannot accept sends: flush failed");
+    }
+
     private static Optional<Finding> check(String queueRatio) {
         KeyValues values = new KeyValues(
                 "b",

@@ -46,8 +46,8 @@ class ReplicationChecksTest {
     @Test
     void replicaThatIsTooOldIsNamedBeforeAndAfterTheLevelRises() {
         List<Replica> replicas = List.of(
-                new Replica(1, Role.MASTER, "m:1", true, true, null, null, null, new Build("new", 2)),
-                new Replica(2, Role.SLAVE, "s:1", true, true, 0L, null, null, Build.UNREPORTED));
+                new Replica(1, Role.MASTER, "m:1", true, true, null, null, null, new Build("new", 2), null),
+                new Replica(2, Role.SLAVE, "s:1", true, true, 0L, null, null, Build.UNREPORTED, null));
         Map.of(1, "cannot use the features of level 2", 2, "is never elected").forEach((level, consequence) -> {
             Group group = new Group("c", "b", List.of(), null, null, null, replicas, level);
             assertThat(ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of())))
@@ -57,6 +57,18 @@ class ReplicationChecksTest {
                         assertThat(finding.problem()).contains("is too old", consequence);
                     });
         });
+    }
+
+    @Test
+    void fullDisksAreNoReasonToForceAnElection() {
+        Replica full = new Replica(2, Role.SLAVE, "s:1", true, true, null, null, null, null, "the disk is full");
+        Group group = new Group("c", "b", List.of("c:1"), 1L, List.of(2L), 1L, List.of(full));
+
+        assertThat(ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of(LEADER))))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.remedy())
+                        .contains("free or repair the disks")
+                        .doesNotContain("--force"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.ClusterAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
@@ -19,7 +20,10 @@ import picocli.CommandLine.Command;
 public final class ClusterCommand extends ClientCommand {
     @Override
     protected int run() {
-        return output().report("cluster", new ClusterAdmin(admin()).overview(), this::print);
+        return output().report("cluster", new ClusterAdmin(admin()).overview(), overview -> {
+            print(overview);
+            warnOfDeadGroups(Scope.ALL);
+        });
     }
 
     private void print(ClusterAdmin.Overview overview) {
@@ -110,9 +114,11 @@ public final class ClusterCommand extends ClientCommand {
                         log == null ? null : log.start(),
                         log == null ? null : log.end(),
                         describe(replica.build()),
-                        replica.problem() == null && log != null && log.corruptAt() != null
-                                ? "corrupt at offset " + log.corruptAt()
-                                : replica.problem());
+                        replica.problem() == null
+                                ? replica.storeProblem()
+                                : replica.problem() == null && log != null && log.corruptAt() != null
+                                        ? "corrupt at offset " + log.corruptAt()
+                                        : replica.problem());
             }
             summary.row(
                     group.name(),

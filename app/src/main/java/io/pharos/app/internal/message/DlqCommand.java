@@ -1,5 +1,6 @@
 package io.pharos.app.internal.message;
 
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
@@ -30,6 +31,7 @@ public final class DlqCommand extends CommandGroup {
 
         @Override
         protected int run() {
+            warnOfDeadGroups(Scope.ALL);
             DeadLetters deadLetters = new DeadLetters(admin());
             if (group != null) {
                 return output().report(
@@ -61,6 +63,7 @@ public final class DlqCommand extends CommandGroup {
 
         @Override
         protected int run() throws IOException {
+            warnOfDeadGroups(Scope.ALL);
             DeadLetters deadLetters = new DeadLetters(admin(), allGroups);
             deadLetters.requireGroup(group);
             confirm("resend " + (id == null ? "all pending dead letters" : "dead letter " + id) + " to group " + group);

@@ -273,6 +273,10 @@ public final class ReplicationFeature implements Feature {
         if (corrupt >= 0) {
             all.put("pharosLogCorruptAt", Long.toString(corrupt));
         }
+        storage.store()
+                .refusal()
+                .ifPresent(refusal -> all.put("pharosStoreProblem", String.valueOf(refusal.getMessage())));
+        all.put("pharosCorruptMessages", Long.toString(storage.store().damagedMessages()));
         all.put("pharosLogLacksUnexpired", Boolean.toString(log.lacksUnexpired()));
         return all;
     }
