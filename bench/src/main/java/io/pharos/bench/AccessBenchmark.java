@@ -3,12 +3,9 @@ package io.pharos.bench;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -38,6 +35,9 @@ public final class AccessBenchmark implements Callable<Integer> {
     @Option(names = "--servers", split = ",", description = "original,pharos in the order of their turns")
     private List<Server.Kind> servers = List.of(Server.Kind.ORIGINAL, Server.Kind.PHAROS);
 
+    @Option(names = "--rounds", description = "measurements after each warm-up")
+    private int rounds = 3;
+
     @Option(names = "--seconds", description = "of one measurement")
     private int seconds = 6;
 
@@ -58,7 +58,7 @@ public final class AccessBenchmark implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of("");
 
-    private final Map<String, Map<Server.Kind, Double>> figures = new LinkedHashMap<>();
+    private final Figures figures = new Figures();
 
     public static void main(String[] arguments) {
         Runtime.getRuntime()
@@ -87,9 +87,7 @@ public final class AccessBenchmark implements Callable<Integer> {
         if (works.contains(Workload.FLOOD)) {
             flood(pharos);
         }
-        System.out.println("| Figure | Apache | Pharos |\n|---|---:|---:|");
-        figures.forEach((name, values) -> System.out.println("| " + name + " | "
-                + text(values.get(Server.Kind.ORIGINAL)) + " | " + text(values.get(Server.Kind.PHAROS)) + " |"));
+        System.out.println(figures.table());
         return 0;
     }
 
@@ -114,9 +112,10 @@ public final class AccessBenchmark implements Callable<Integer> {
 
     private void send(Server.Kind kind, AccessWorkloads workloads, String name) throws IOException {
         Duration warming = Duration.ofSeconds(kind == Server.Kind.ORIGINAL ? 3L * warmUp : warmUp);
-        AccessWorkloads.Rate rate = workloads.send(warming, Duration.ofSeconds(seconds));
-        record(kind, name + ": messages/s", rate.perSecond());
-        record(kind, name + ": server CPU, us per message", rate.cpuMicros());
+        for (AccessWorkloads.Rate rate : workloads.send(warming, rounds, Duration.ofSeconds(seconds))) {
+            figures.add(kind, name + ": messages/s", rate.perSecond());
+            figures.add(kind, name + ": server CPU, us per message", rate.cpuMicros());
+        }
     }
 
     private void flood(Path pharos) throws IOException {
@@ -127,12 +126,14 @@ public final class AccessBenchmark implements Callable<Integer> {
             Duration warming = Duration.ofSeconds(warmUp);
             // Compiles the paths of all three measurements before the first.
             var unused = workloads.neighbors(quota, FLOOD_FACTOR * quota, warming, warming);
-            for (int factor : List.of(0, 1, FLOOD_FACTOR)) {
-                var result = workloads.neighbors(
-                        quota, factor * quota, warming.dividedBy(2).plusSeconds(1), Duration.ofSeconds(seconds));
-                String name = "One team offers " + factor + " x its quota of " + quota + ": ";
-                record(kind, name + "accepted messages/s", result.acceptedPerSecond());
-                record(kind, name + "the other team's p99, ms", result.otherP99Millis());
+            for (int round = 0; round < rounds; round++) {
+                for (int factor : List.of(0, 1, FLOOD_FACTOR)) {
+                    var result = workloads.neighbors(
+                            quota, factor * quota, warming.dividedBy(2).plusSeconds(1), Duration.ofSeconds(seconds));
+                    String name = "One team offers " + factor + " x its quota of " + quota + ": ";
+                    figures.add(kind, name + "accepted messages/s", result.acceptedPerSecond());
+                    figures.add(kind, name + "the other team's p99, ms", result.otherP99Millis());
+                }
             }
         }
     }
@@ -145,13 +146,5 @@ public final class AccessBenchmark implements Callable<Integer> {
                 new Server.Launcher(options, root.resolve("bench/target/original.classpath"), pharos),
                 false,
                 settings);
-    }
-
-    private void record(Server.Kind kind, String name, double value) {
-        figures.computeIfAbsent(name, first -> new TreeMap<>()).put(kind, value);
-    }
-
-    private static String text(@Nullable Double value) {
-        return value == null ? "-" : String.format(Locale.ROOT, value < 100 ? "%.2f" : "%,.0f", value);
     }
 }

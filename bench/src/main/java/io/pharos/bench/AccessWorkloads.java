@@ -97,15 +97,19 @@ final class AccessWorkloads implements AutoCloseable {
     }
 
     /** All users send in turn; without users, the sends are unsigned. */
-    Rate send(Duration warmUp, Duration time) throws IOException {
+    List<Rate> send(Duration warmUp, int rounds, Duration time) throws IOException {
         SignedSends sends = new SignedSends(TOPIC, users);
         try (Generator generator = new Generator(broker.port(), CONNECTIONS)) {
             generator.keepInFlight(IN_FLIGHT, warmUp, sends);
-            long before = sends.stored();
-            Broker.Cost cost = broker.measure(() -> generator.keepInFlight(IN_FLIGHT, time, sends));
-            double stored = (double) (sends.stored() - before);
-            return new Rate(
-                    stored * 1e9 / cost.run().elapsedNanos(), cost.spent().workNanos() / 1e3 / stored);
+            List<Rate> rates = new ArrayList<>();
+            while (rates.size() < rounds) {
+                long before = sends.stored();
+                Broker.Cost cost = broker.measure(() -> generator.keepInFlight(IN_FLIGHT, time, sends));
+                double stored = (double) (sends.stored() - before);
+                rates.add(new Rate(
+                        stored * 1e9 / cost.run().elapsedNanos(), cost.spent().workNanos() / 1e3 / stored));
+            }
+            return rates;
         }
     }
 

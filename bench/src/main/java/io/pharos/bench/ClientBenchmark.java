@@ -8,10 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -40,22 +38,16 @@ public final class ClientBenchmark implements Callable<Integer> {
 
     enum Workload {
         EVENTS,
+        APACHE_CLIENT,
         THROUGHPUT,
         SMALL,
         KEYS,
         TOPICS,
         COLD,
-        COLD_FETCH,
         CATCH_UP,
         COPIES,
         LATENCY,
         MEMORY
-    }
-
-    /** Reads a topic that the page cache lacks, and returns the figures by name. */
-    @FunctionalInterface
-    private interface ColdRead {
-        Map<String, Double> run(MessagingSystem system, String name, String topic, int messages);
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
@@ -127,13 +119,13 @@ public final class ClientBenchmark implements Callable<Integer> {
         List<MessagingSystem> all = List.of(pharos, batched, kafka);
         switch (workload) {
             case EVENTS -> events(all, messages * SMALL_PER_LARGE);
+            case APACHE_CLIENT -> apacheClient(List.of(pharos, batched));
             case THROUGHPUT -> throughput(all);
             case SMALL -> produce(all, ProduceLoad.SMALL, messages * SMALL_PER_LARGE);
             case KEYS -> produce(all, ProduceLoad.KEYED, messages * SMALL_PER_LARGE);
             case TOPICS -> produce(all, ProduceLoad.MANY_TOPICS, messages);
             case COPIES -> produce(all, ProduceLoad.REPLICATED, messages / 3);
-            case COLD -> readCold(all, ClientWorkloads::consumeCold);
-            case COLD_FETCH -> readCold(all, ClientWorkloads::consumeColdWithFirstFetch);
+            case COLD -> readCold(all);
             case CATCH_UP -> catchUp(all);
             case LATENCY -> {
                 for (int round = -warmUp; round < rounds; round++) {
@@ -164,6 +156,41 @@ public final class ClientBenchmark implements Callable<Integer> {
         }
         for (MessagingSystem system : systems) {
             record(system.name(), 0, stream.diskBytes(system, (long) count * (warmUp + rounds)));
+        }
+    }
+
+    private void apacheClient(List<PharosSystem> systems) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                JAVA,
+                "-Xms1g",
+                "-Xmx1g",
+                "-Drocketmq.log.root=" + root.resolve("bench/target/client-logs"),
+                "-cp",
+                classPath("original") + ":" + root.resolve("bench/target/classes"),
+                ApacheClientLoad.class.getName(),
+                Integer.toString(messages)));
+        for (int round = 0; round < warmUp + rounds; round++) {
+            for (PharosSystem system : systems) {
+                system.createTopic("apache" + round);
+                command.addAll(List.of(system.address(), "apache" + round));
+            }
+        }
+        Process load = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        List<String> turns =
+                new String(load.getInputStream().readAllBytes(), UTF_8).lines().toList();
+        if (load.onExit().join().exitValue() != 0) {
+            throw new IOException("Apache RocketMQ's client failed with the error above");
+        }
+        for (int turn = 0; turn < turns.size(); turn++) {
+            String[] rates = turns.get(turn).split(" ", -1);
+            record(
+                    systems.get(turn % systems.size()).name(),
+                    turn / systems.size() - warmUp,
+                    Map.of(
+                            "Apache's client produces JSON events: messages/s", Double.valueOf(rates[0]),
+                            "Apache's client consumes JSON events: messages/s", Double.valueOf(rates[1])));
         }
     }
 
@@ -212,7 +239,7 @@ public final class ClientBenchmark implements Callable<Integer> {
     }
 
     /** Each round reads other topics after a restart. The first read also pays for a JVM that has compiled nothing yet. */
-    private void readCold(List<MessagingSystem> systems, ColdRead reader) throws IOException {
+    private void readCold(List<MessagingSystem> systems) throws IOException {
         List<String> topics = fill(systems);
         for (int round = -warmUp; round < rounds; round++) {
             for (MessagingSystem system : systems) {
@@ -220,7 +247,8 @@ public final class ClientBenchmark implements Callable<Integer> {
                 for (int read = 1; read <= COLD_READS; read++) {
                     String topic = coldTopic(topics, round, read);
                     String name = "read one of 64 topics from a cold disk, number " + read + " after a restart";
-                    Map<String, Double> values = reader.run(system, name, topic, messages / topics.size());
+                    Map<String, Double> values =
+                            ClientWorkloads.consumeCold(system, name, topic, messages / topics.size());
                     if (read == 1 || read == COLD_READS) {
                         record(system.name(), round, values);
                     }
@@ -307,7 +335,7 @@ public final class ClientBenchmark implements Callable<Integer> {
         System.err.println(column + ", round " + round + ": "
                 + new TreeMap<>(values)
                         .entrySet().stream()
-                                .map(value -> value.getKey() + " " + format(value.getValue()))
+                                .map(value -> value.getKey() + " " + Figures.number(value.getValue()))
                                 .toList());
         if (round >= 0) {
             values.forEach((figure, value) -> figures.computeIfAbsent(figure, unused -> new HashMap<>())
@@ -325,31 +353,12 @@ public final class ClientBenchmark implements Callable<Integer> {
                     .toList();
             String ratio = ratio(cells.get(0), cells.get(2)) + " | " + ratio(cells.get(1), cells.get(2));
             System.out.println("| " + figure + " | "
-                    + cells.stream().map(ClientBenchmark::cell).collect(Collectors.joining(" | ")) + " | " + ratio
+                    + cells.stream().map(Figures::summary).collect(Collectors.joining(" | ")) + " | " + ratio
                     + " |");
         });
     }
 
     private static String ratio(List<Double> pharos, List<Double> kafka) {
-        return kafka.isEmpty() ? "" : format(median(pharos) / median(kafka));
-    }
-
-    private static String cell(List<Double> values) {
-        if (values.isEmpty()) {
-            return "";
-        }
-        return format(median(values))
-                + (values.size() == 1
-                        ? ""
-                        : " (" + format(Collections.min(values)) + " to " + format(Collections.max(values)) + ")");
-    }
-
-    private static double median(List<Double> values) {
-        List<Double> sorted = values.stream().sorted().toList();
-        return (sorted.get(sorted.size() / 2) + sorted.get((sorted.size() - 1) / 2)) / 2;
-    }
-
-    private static String format(double value) {
-        return String.format(Locale.ROOT, value >= 1000 ? "%,.0f" : "%.2f", value);
+        return kafka.isEmpty() ? "" : Figures.number(Figures.median(pharos) / Figures.median(kafka));
     }
 }

@@ -23,31 +23,19 @@ final class ClientWorkloads {
     private ClientWorkloads() {}
 
     /**
-     * Reads one topic that the page cache lacks. Timing starts at the first message, so it leaves out the
-     * first fetch. That has up to 1 MiB of each queue with Kafka, and 256 KiB of one queue with Pharos.
+     * Reads one topic that the page cache lacks. Timing includes the first fetch, because Kafka's has up to 1 MiB of
+     * each partition, which may be the whole topic.
      */
     static Map<String, Double> consumeCold(MessagingSystem system, String name, String topic, int messages) {
         long pid = system.serverPids().get(0);
         long readBefore = ProcessCost.readBytes(pid);
-        try (MessagingSystem.Receiver receiver = system.receiver(topic)) {
-            int remaining = messages - receive(receiver, 1, body -> {});
-            long start = System.nanoTime();
-            return Map.of(
-                    name + ": messages/s",
-                    receive(receiver, remaining, body -> {}) * 1e9 / (System.nanoTime() - start),
-                    name + ": disk bytes per body byte",
-                    (ProcessCost.readBytes(pid) - readBefore) / ((double) messages * BODY_BYTES));
-        }
-    }
-
-    /** As {@link #consumeCold}, but timing starts before the lookup of offsets, so it includes all reads of the disk. */
-    static Map<String, Double> consumeColdWithFirstFetch(
-            MessagingSystem system, String name, String topic, int messages) {
         try (MessagingSystem.Receiver receiver = system.assigningReceiver(topic)) {
             long start = System.nanoTime();
             return Map.of(
-                    name + ", with the first fetch: messages/s",
-                    receive(receiver, messages, body -> {}) * 1e9 / (System.nanoTime() - start));
+                    name + ": messages/s",
+                    receive(receiver, messages, body -> {}) * 1e9 / (System.nanoTime() - start),
+                    name + ": disk bytes per body byte",
+                    (ProcessCost.readBytes(pid) - readBefore) / ((double) messages * BODY_BYTES));
         }
     }
 

@@ -4,12 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,6 +38,9 @@ public final class DeferredBenchmark implements Callable<Integer> {
     @Option(names = "--pending", description = "pending timers; restart also measures ten times as many")
     private int pending = 1_000_000;
 
+    @Option(names = "--rounds", description = "measurements after each warm-up")
+    private int rounds = 3;
+
     @Option(names = "--seconds", description = "of one measurement")
     private int seconds = 10;
 
@@ -50,7 +50,7 @@ public final class DeferredBenchmark implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of("");
 
-    private final Map<String, Map<Server.Kind, Double>> figures = new TreeMap<>();
+    private final Figures figures = new Figures();
 
     /** Exits 0 when every message arrived. */
     public static void main(String[] arguments) {
@@ -66,26 +66,30 @@ public final class DeferredBenchmark implements Callable<Integer> {
     public Integer call() throws IOException {
         for (Server.Kind kind : works.equals(Set.of(Workload.RESTART)) ? List.<Server.Kind>of() : servers) {
             try (Broker broker = start(kind, List.of("-Xms256m", "-Xmx2g"))) {
-                DeferredWorkloads workloads = new DeferredWorkloads(broker, warmUp, seconds);
-                record(kind, works.contains(Workload.FILTER) ? workloads.filter() : Map.of());
-                record(kind, works.contains(Workload.TIMERS) ? workloads.timers(pending) : Map.of());
+                DeferredWorkloads workloads = new DeferredWorkloads(broker, figures, warmUp, rounds, seconds);
+                if (works.contains(Workload.FILTER)) {
+                    workloads.filter();
+                }
+                if (works.contains(Workload.TIMERS)) {
+                    workloads.timers(pending);
+                }
                 // Last, because Apache RocketMQ's transaction check would run during the other workloads.
-                record(kind, works.contains(Workload.TRANSACTIONS) ? workloads.transactions() : Map.of());
+                if (works.contains(Workload.TRANSACTIONS)) {
+                    workloads.transactions();
+                }
             }
         }
         if (works.contains(Workload.RESTART)) {
             restarts();
         }
-        System.out.println("| Figure | Apache | Pharos |\n|---|---:|---:|");
-        figures.forEach((name, values) -> System.out.println("| " + name + " | "
-                + text(values.get(Server.Kind.ORIGINAL)) + " | " + text(values.get(Server.Kind.PHAROS)) + " |"));
+        System.out.println(figures.table());
         return 0;
     }
 
     /** Pharos alone, on its default heap. */
     private void restarts() throws IOException {
         try (Broker broker = start(Server.Kind.PHAROS, List.of())) {
-            DeferredWorkloads workloads = new DeferredWorkloads(broker, warmUp, seconds);
+            DeferredWorkloads workloads = new DeferredWorkloads(broker, figures, warmUp, rounds, seconds);
             int sent = 0;
             for (int count : List.of(pending, 10 * pending)) {
                 try (BlockingConnection producer = new BlockingConnection(broker.port())) {
@@ -93,14 +97,7 @@ public final class DeferredBenchmark implements Callable<Integer> {
                 }
                 sent = count;
                 Server.pause(SETTLE);
-                double millis = workloads.restartMillis(count);
-                record(
-                        Server.Kind.PHAROS,
-                        Map.of(
-                                "restart with " + count + " pending: ms",
-                                millis,
-                                "restart with " + count + " pending: CPU ms",
-                                broker.server().startCpuNanos() / 1e6));
+                workloads.restart(count);
             }
         }
     }
@@ -109,14 +106,5 @@ public final class DeferredBenchmark implements Callable<Integer> {
         Server.Launcher launcher = new Server.Launcher(
                 jvmOptions, root.resolve("bench/target/original.classpath"), root.resolve("pharos"));
         return Broker.start(kind, launcher, false, Map.of("enablePropertyFilter", "true"));
-    }
-
-    private void record(Server.Kind kind, Map<String, Double> values) {
-        values.forEach((name, value) ->
-                figures.computeIfAbsent(name, first -> new TreeMap<>()).put(kind, value));
-    }
-
-    private static String text(@Nullable Double value) {
-        return value == null ? "-" : String.format(Locale.ROOT, value < 100 ? "%.2f" : "%,.0f", value);
     }
 }

@@ -19,7 +19,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -33,7 +32,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** The workloads of {@link DeferredBenchmark}. Each verifies what it measures, and returns figures by name. */
+/** The workloads of {@link DeferredBenchmark}. Each verifies what it measures, and adds the figures of each round. */
 final class DeferredWorkloads {
     private static final int BODY_BYTES = 256;
     private static final int DUE_PER_SECOND = 5_000;
@@ -51,11 +50,15 @@ final class DeferredWorkloads {
 
     private final Broker broker;
     private final int warmUpSeconds;
+    private final int rounds;
     private final int seconds;
+    private final Figures figures;
     private final AtomicLong numbers = new AtomicLong();
     private final byte[] body = new byte[BODY_BYTES];
 
-    DeferredWorkloads(Broker broker, int warmUpSeconds, int seconds) {
+    DeferredWorkloads(Broker broker, Figures figures, int warmUpSeconds, int rounds, int seconds) {
+        this.figures = figures;
+        this.rounds = rounds;
         this.broker = broker;
         this.warmUpSeconds = warmUpSeconds;
         this.seconds = seconds;
@@ -92,9 +95,9 @@ final class DeferredWorkloads {
     }
 
     /** Timers become due at a steady rate, while as many new ones arrive. */
-    Map<String, Double> timers(int pending) throws IOException {
+    void timers(int pending) throws IOException {
         int warmUp = warmUpSeconds * DUE_PER_SECOND;
-        int total = warmUp + seconds * DUE_PER_SECOND;
+        int total = warmUp + rounds * seconds * DUE_PER_SECOND;
         try (BlockingConnection producer = new BlockingConnection(broker.port())) {
             long begun = System.currentTimeMillis();
             int far = Math.max(total, pending - total);
@@ -116,7 +119,7 @@ final class DeferredWorkloads {
                 }
             });
             try {
-                return receiveTimers(warmUp, total);
+                receiveTimers(warmUp, total);
             } finally {
                 done.set(true);
                 arrivals.join();
@@ -124,11 +127,12 @@ final class DeferredWorkloads {
         }
     }
 
-    private Map<String, Double> receiveTimers(int warmUp, int total) throws IOException {
+    private void receiveTimers(int warmUp, int total) throws IOException {
         Histogram lateness = new Histogram(3);
         ProcessCost before = ProcessCost.of(broker.server().pid());
         long received = 0;
         long early = 0;
+        int perRound = seconds * DUE_PER_SECOND;
         try (BlockingConnection consumer = new BlockingConnection(broker.port())) {
             while (received < total) {
                 Command response = consumer.call(new PullMessage(
@@ -154,30 +158,33 @@ final class DeferredWorkloads {
                             - Long.parseLong(
                                     String.valueOf(MessageProperties.get(record.properties(), "TIMER_DELIVER_MS")));
                     early += late < 0 ? 1 : 0;
-                    if (++received == warmUp) {
+                    lateness.recordValue(Math.max(0, late));
+                    if (++received >= warmUp && (received - warmUp) % perRound == 0) {
+                        if (received > warmUp) {
+                            add("timers: server CPU us/message", cpuMicrosSince(before) / perRound);
+                            add("timers: median lateness ms", (double) lateness.getValueAtPercentile(50));
+                            add("timers: p99 lateness ms", (double) lateness.getValueAtPercentile(99));
+                        }
+                        lateness.reset();
                         before = ProcessCost.of(broker.server().pid());
-                    } else if (received > warmUp) {
-                        lateness.recordValue(Math.max(0, late));
                     }
                 }
             }
         }
-        return Map.of(
-                "timers: server CPU us/message", cpuMicrosSince(before) / (total - warmUp),
-                "timers: median lateness ms", (double) lateness.getValueAtPercentile(50),
-                "timers: p99 lateness ms", (double) lateness.getValueAtPercentile(99),
-                "timers: early messages", (double) early);
+        add("timers: early messages", (double) early);
     }
 
     /** Each producer waits for its half message, then commits one-way, as Apache's client does. */
-    Map<String, Double> transactions() throws IOException {
-        long warm = commitFor(warmUpSeconds, 0);
-        ProcessCost before = ProcessCost.of(broker.server().pid());
-        long start = System.nanoTime();
-        long committed = commitFor(seconds, warm);
-        return Map.of(
-                "transactions: commits/s", committed * 1e9 / (System.nanoTime() - start),
-                "transactions: server CPU us/message", cpuMicrosSince(before) / committed);
+    void transactions() throws IOException {
+        long earlier = commitFor(warmUpSeconds, 0);
+        for (int round = 0; round < rounds; round++) {
+            ProcessCost before = ProcessCost.of(broker.server().pid());
+            long start = System.nanoTime();
+            long committed = commitFor(seconds, earlier);
+            add("transactions: commits/s", committed * 1e9 / (System.nanoTime() - start));
+            add("transactions: server CPU us/message", cpuMicrosSince(before) / committed);
+            earlier += committed;
+        }
     }
 
     /** Returns the number of commits, once all are readable. */
@@ -227,7 +234,7 @@ final class DeferredWorkloads {
     }
 
     /** A group member repeatedly reads a queue through a filter that matches one message in a hundred. */
-    Map<String, Double> filter() throws IOException {
+    void filter() throws IOException {
         try (BlockingConnection client = new BlockingConnection(broker.port())) {
             client.sendAll(FILTERED_MESSAGES, i -> message("filtered", 0, "n", i % 100));
             awaitReadable("filtered", FILTERED_MESSAGES);
@@ -243,9 +250,11 @@ final class DeferredWorkloads {
             client.callChecked(HeartBeat.of(
                     new HeartBeatBody("bench@1", new TreeSet<>(), new TreeMap<>(Map.of(GROUP, membership)), 0, false)));
             scanFor(client, warmUpSeconds);
-            ProcessCost before = ProcessCost.of(broker.server().pid());
-            long scanned = scanFor(client, seconds);
-            return Map.of("filter: server CPU us/scanned message", cpuMicrosSince(before) / scanned);
+            for (int round = 0; round < rounds; round++) {
+                ProcessCost before = ProcessCost.of(broker.server().pid());
+                long scanned = scanFor(client, seconds);
+                add("filter: server CPU us/scanned message", cpuMicrosSince(before) / scanned);
+            }
         }
     }
 
@@ -267,16 +276,18 @@ final class DeferredWorkloads {
         return scanned;
     }
 
-    /** Kills the broker and times its start; the median of three. */
-    double restartMillis(int pending) throws IOException {
-        double[] millis = new double[3];
-        for (int i = 0; i < millis.length; i++) {
+    /** Kills the broker and times its start. */
+    void restart(int pending) throws IOException {
+        for (int round = 0; round < rounds; round++) {
             broker.crash(
                     new Server.StartupProbe(Frame.of(28, "", new byte[0]), "\"timerCongestNum\":\"" + pending + "\""));
-            millis[i] = broker.server().startNanos() / 1e6;
+            add("restart with " + pending + " pending: ms", broker.server().startNanos() / 1e6);
+            add("restart with " + pending + " pending: CPU ms", broker.server().startCpuNanos() / 1e6);
         }
-        Arrays.sort(millis);
-        return millis[1];
+    }
+
+    private void add(String figure, double value) {
+        figures.add(broker.kind(), figure, value);
     }
 
     private double cpuMicrosSince(ProcessCost before) {

@@ -5,9 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -44,6 +43,9 @@ public final class DeveloperBenchmark implements Callable<Integer> {
     @Option(names = "--messages", description = "among which one is traced")
     private int messages = 10_000_000;
 
+    @Option(names = "--rounds", description = "measurements after each warm-up")
+    private int rounds = 3;
+
     @Option(names = "--seconds", description = "of one measurement")
     private int seconds = 10;
 
@@ -71,18 +73,8 @@ public final class DeveloperBenchmark implements Callable<Integer> {
         System.out.println("| Figure | Value |\n|---|---:|");
         if (works.contains(Workload.PRODUCE)) {
             for (int batch : batches) {
-                DeveloperWorkloads.Rate without = produce(batch, false);
-                DeveloperWorkloads.Rate with = produce(batch, true);
-                compare(
-                        "produce in batches of " + batch,
-                        "messages/s",
-                        without.messagesPerSecond(),
-                        with.messagesPerSecond());
-                compare(
-                        "server CPU in batches of " + batch,
-                        "us/message",
-                        without.cpuMicrosPerMessage(),
-                        with.cpuMicrosPerMessage());
+                produce(batch, false);
+                produce(batch, true);
             }
         }
         if (works.contains(Workload.RESTART)) {
@@ -97,15 +89,23 @@ public final class DeveloperBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    private DeveloperWorkloads.Rate produce(int batch, boolean deduplicated) throws IOException {
+    private void produce(int batch, boolean deduplicated) throws IOException {
         try (Broker broker = start()) {
             DeveloperWorkloads workloads = new DeveloperWorkloads(broker, deduplicated);
             var unused = workloads.produce(batch, warmUp);
-            DeveloperWorkloads.Rate rate = workloads.produce(batch, seconds);
+            List<Double> rates = new ArrayList<>();
+            List<Double> costs = new ArrayList<>();
+            for (int round = 0; round < rounds; round++) {
+                DeveloperWorkloads.Rate rate = workloads.produce(batch, seconds);
+                rates.add(rate.messagesPerSecond());
+                costs.add(rate.cpuMicrosPerMessage());
+            }
             if (deduplicated) {
                 workloads.requireDuplicatesDropped();
             }
-            return rate;
+            String name = "batches of " + batch + (deduplicated ? " with" : " without") + " deduplication: ";
+            print(name + "messages/s", rates);
+            print(name + "server CPU us/message", costs);
         }
     }
 
@@ -134,7 +134,7 @@ public final class DeveloperBenchmark implements Callable<Integer> {
     }
 
     private static void firstMessage() throws IOException, InterruptedException {
-        double[] millis = new double[STARTS];
+        List<Double> millis = new ArrayList<>();
         for (int i = 0; i < STARTS; i++) {
             Process process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
@@ -149,10 +149,9 @@ public final class DeveloperBenchmark implements Callable<Integer> {
             if (process.waitFor() != 0 || !result.find()) {
                 throw new IOException("no first message: " + output);
             }
-            millis[i] = Double.parseDouble(result.group(1));
+            millis.add(Double.parseDouble(result.group(1)));
         }
-        Arrays.sort(millis);
-        print("pharos-junit to the first message: median ms", millis[STARTS / 2]);
+        print("pharos-junit to the first message: ms", millis);
     }
 
     private Broker start() throws IOException {
@@ -168,7 +167,10 @@ public final class DeveloperBenchmark implements Callable<Integer> {
     }
 
     private static void print(String name, double value) {
-        System.out.println(
-                "| " + name + " | " + String.format(Locale.ROOT, value < 100 ? "%.2f" : "%,.0f", value) + " |");
+        print(name, List.of(value));
+    }
+
+    private static void print(String name, List<Double> rounds) {
+        System.out.println("| " + name + " | " + Figures.summary(rounds) + " |");
     }
 }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Produces and consumes compressed JSON events. Each method returns its figures by name. */
 final class EventStream {
-    private static final int BODY_BYTES = 237;
+    static final int BODY_BYTES = 237;
+
     private static final int IN_FLIGHT = 20_000;
 
     /** Far more than a batch holds, so that no compressor sees an event twice. */

@@ -2,22 +2,18 @@ package io.pharos.bench;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
-import com.google.common.math.Quantiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
@@ -63,7 +59,7 @@ public final class PopBenchmark implements Callable<Integer> {
             description = "seconds before it; for gRPC four times as many, and six times for Apache RocketMQ")
     private int warmUp = 12;
 
-    @Option(names = "--rounds", description = "of grpc and grpc_saturated, in which the systems take turns")
+    @Option(names = "--rounds", description = "of pop, grpc and grpc_saturated")
     private int rounds = 3;
 
     @Option(
@@ -86,7 +82,7 @@ public final class PopBenchmark implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of("");
 
-    private final Map<String, Map<Server.Kind, List<Double>>> figures = new TreeMap<>();
+    private final Figures figures = new Figures();
 
     /** Exits 0 when every message arrived. */
     public static void main(String[] arguments) {
@@ -119,21 +115,19 @@ public final class PopBenchmark implements Callable<Integer> {
         for (int count : works.contains(Workload.LITE_NAMES) ? List.of(activeNames, names) : List.<Integer>of()) {
             try (Broker broker = Broker.start(Server.Kind.PHAROS, launcher(List.of()), false);
                     PopWorkloads workloads = new PopWorkloads(broker)) {
-                record(Server.Kind.PHAROS, workloads.lite().manyNames(count, warmUp, seconds));
+                figures.add(Server.Kind.PHAROS, workloads.lite().manyNames(count, warmUp, seconds));
             }
         }
         if (works.contains(Workload.UNACKNOWLEDGED)) {
             try (Broker broker = Broker.start(Server.Kind.PHAROS, launcher(List.of()), false);
                     PopWorkloads workloads = new PopWorkloads(broker)) {
-                record(Server.Kind.PHAROS, workloads.unacknowledged(unacknowledged));
+                figures.add(Server.Kind.PHAROS, workloads.unacknowledged(unacknowledged));
             }
         }
         if (works.contains(Workload.START)) {
             starts();
         }
-        System.out.println("| Figure | Apache | Pharos |\n|---|---:|---:|");
-        figures.forEach((name, values) -> System.out.println("| " + name + " | "
-                + text(values.get(Server.Kind.ORIGINAL)) + " | " + text(values.get(Server.Kind.PHAROS)) + " |"));
+        System.out.println(figures.table());
         return 0;
     }
 
@@ -165,7 +159,7 @@ public final class PopBenchmark implements Callable<Integer> {
                     next.cluster.suspend();
                     record(next.kind, label, values);
                     System.err.println(label + next.kind + ", round " + round + ": "
-                            + new TreeMap<>(Maps.transformValues(values, PopBenchmark::number)));
+                            + new TreeMap<>(Maps.transformValues(values, Figures::number)));
                 }
             }
         }
@@ -188,7 +182,10 @@ public final class PopBenchmark implements Callable<Integer> {
                                 "grpcServerPort",
                                 "" + Server.freePort()));
                 PopWorkloads workloads = new PopWorkloads(broker)) {
-            record(kind, workloads.popAndAck(warmUp, seconds));
+            workloads.warmUp(warmUp);
+            for (int round = 0; round < rounds; round++) {
+                figures.add(kind, workloads.popAndAck(seconds));
+            }
         }
     }
 
@@ -225,9 +222,8 @@ public final class PopBenchmark implements Callable<Integer> {
         }
     }
 
-    /** Medians of starts with and without gRPC in turn. */
+    /** Starts with and without gRPC in turn. */
     private void starts() throws IOException {
-        Map<String, List<Double>> millis = new TreeMap<>();
         for (int i = 0; i < 2 * STARTS; i++) {
             Path home = Files.createTempDirectory("bench-");
             int port = i % 2 == 0 ? Server.freePort() : -1;
@@ -244,19 +240,20 @@ public final class PopBenchmark implements Callable<Integer> {
                     "grpcServerPort=" + port);
             long began = System.nanoTime();
             Process standalone = startUntil("Ctrl-C stops.", command, home);
-            millis.computeIfAbsent(
-                            "standalone start, gRPC " + (port < 0 ? "off" : "on") + ": ms", name -> new ArrayList<>())
-                    .add((System.nanoTime() - began) / 1e6);
+            figures.add(
+                    Server.Kind.PHAROS,
+                    "standalone start, gRPC " + (port < 0 ? "off" : "on") + ": ms",
+                    (System.nanoTime() - began) / 1e6);
             if (port > 0) {
                 GrpcWorkload.awaitResponse(port);
-                millis.computeIfAbsent("standalone start to first gRPC response: ms", name -> new ArrayList<>())
-                        .add((System.nanoTime() - began) / 1e6);
+                figures.add(
+                        Server.Kind.PHAROS,
+                        "standalone start to first gRPC response: ms",
+                        (System.nanoTime() - began) / 1e6);
             }
             standalone.destroyForcibly().onExit().join();
             Server.deleteTree(home);
         }
-        millis.forEach((name, all) -> record(
-                Server.Kind.PHAROS, Map.of(name, all.stream().sorted().toList().get(STARTS / 2))));
     }
 
     static Process startUntil(String text, List<String> command, Path home) throws IOException {
@@ -278,28 +275,7 @@ public final class PopBenchmark implements Callable<Integer> {
         return new Setup(root, proxyMode).launcher(jvmOptions);
     }
 
-    private void record(Server.Kind kind, Map<String, Double> values) {
-        record(kind, "", values);
-    }
-
     private void record(Server.Kind kind, String label, Map<String, Double> values) {
-        values.forEach((name, value) -> figures.computeIfAbsent(label + name, first -> new TreeMap<>())
-                .computeIfAbsent(kind, first -> new ArrayList<>())
-                .add(value));
-    }
-
-    /** The median, and the range of several rounds. */
-    private static String text(@Nullable List<Double> values) {
-        if (values == null) {
-            return "-";
-        }
-        String median = number(Quantiles.median().compute(values));
-        return values.size() == 1
-                ? median
-                : median + " (" + number(Collections.min(values)) + "-" + number(Collections.max(values)) + ")";
-    }
-
-    private static String number(double value) {
-        return String.format(Locale.ROOT, value < 100 ? "%.2f" : "%,.0f", value);
+        values.forEach((name, value) -> figures.add(kind, label + name, value));
     }
 }

@@ -56,10 +56,14 @@ final class PopWorkloads implements AutoCloseable {
         return new LiteWorkloads(broker, this::checked);
     }
 
-    /** One group after another works through the same backlog, with one request for each acknowledgement. */
-    Map<String, Double> popAndAck(int warmUpSeconds, int seconds) {
+    /** Stores the backlog for {@link #popAndAck}, and consumes it for a while. */
+    void warmUp(int seconds) {
         fill(BACKLOG, 1_024);
-        consumeFor(warmUpSeconds);
+        consumeFor(seconds);
+    }
+
+    /** One group after another works through the same backlog, with one request for each acknowledgement. */
+    Map<String, Double> popAndAck(int seconds) {
         ProcessCost before = ProcessCost.of(broker.server().pid());
         long began = System.nanoTime();
         long messages = consumeFor(seconds);

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +105,11 @@ public final class TierBenchmark implements Callable<Integer> {
     }
 
     private static void print(String figure, double value) {
-        System.out.printf(Locale.ROOT, value < 100 ? "| %s | %.2f |%n" : "| %s | %,.0f |%n", figure, value);
+        print(figure, List.of(value));
+    }
+
+    private static void print(String figure, List<Double> rounds) {
+        System.out.println("| " + figure + " | " + Figures.summary(rounds) + " |");
     }
 
     private PharosSystem pharos(Map<String, String> tier, String... keysAndValues) throws IOException {
@@ -230,18 +233,16 @@ public final class TierBenchmark implements Callable<Integer> {
                 TierLoad.evict(directory);
             }
             long readBefore = ProcessCost.readBytes(pid);
-            try (MessagingSystem.Receiver receiver = system.receiver(topic)) {
-                // Timing starts at the first message, so joining the group does not count.
-                int left = count - ClientWorkloads.receive(receiver, 1, body -> {});
+            try (MessagingSystem.Receiver receiver = system.assigningReceiver(topic)) {
                 long start = System.nanoTime();
-                rates.add(ClientWorkloads.receive(receiver, left, body -> {}) * 1e9 / (System.nanoTime() - start));
+                rates.add(ClientWorkloads.receive(receiver, count, body -> {}) * 1e9 / (System.nanoTime() - start));
             }
             shares.add((ProcessCost.readBytes(pid) - readBefore) / ((double) count * KIB));
         }
-        print("replay, " + name + ": messages/s", median(rates.subList(1, rates.size())));
+        print("replay, " + name + ": messages/s", rates.subList(1, rates.size()));
         print(
                 "replay, " + name + ": the broker's disk reads per byte of the topic's bodies",
-                median(shares.subList(1, shares.size())));
+                shares.subList(1, shares.size()));
     }
 
     private void bytes(Path directory) throws IOException {
@@ -275,10 +276,10 @@ public final class TierBenchmark implements Callable<Integer> {
             TierLoad.interleave(TierLoad.topics(1), 1, KIB, pharos::sender);
             TierLoad.awaitUploaded(pharos);
             Server.pause(SETTLE);
-            double empty = startMillis(pharos);
+            List<Double> empty = startMillis(pharos);
             pharos.broker().kill();
             GeneratedCatalog.add(pharos.store(), (long) catalogTib << 40);
-            double full = startMillis(pharos);
+            List<Double> full = startMillis(pharos);
             StorageStatus.Tier loaded = requireNonNull(
                     TierLoad.pollStatus(pharos, null, status -> true).tier());
             print("catalog: startup with one pack, ms", empty);
@@ -286,20 +287,16 @@ public final class TierBenchmark implements Callable<Integer> {
                     "catalog: startup with " + (loaded.storedBytes() >> 40) + " TiB in " + loaded.objects()
                             + " packs, ms",
                     full);
-            print("catalog: ratio", full / empty);
+            print("catalog: ratio", Figures.median(full) / Figures.median(empty));
         }
     }
 
-    private static double startMillis(PharosSystem pharos) throws IOException {
+    private static List<Double> startMillis(PharosSystem pharos) throws IOException {
         List<Double> millis = new ArrayList<>();
         for (int i = 0; i < REPEATS; i++) {
             pharos.restartBroker(Map.of());
             millis.add(pharos.broker().startNanos() / 1e6);
         }
-        return median(millis);
-    }
-
-    private static double median(List<Double> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
+        return millis;
     }
 }
