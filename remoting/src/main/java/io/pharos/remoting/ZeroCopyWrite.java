@@ -38,8 +38,11 @@ final class ZeroCopyWrite {
     /** Writes the body in place, after the earlier output. Releases it when the write has completed or failed. */
     static void write(ChannelHandlerContext ctx, LentBody lent, OutboundMonitor monitor) {
         // Read-only, so that no outbound handler can write into it.
-        ByteBuf body = Unpooled.wrappedBuffer(
-                lent.parts().stream().map(ByteBuffer::asReadOnlyBuffer).toArray(ByteBuffer[]::new));
+        ByteBuffer[] parts = new ByteBuffer[lent.parts().size()];
+        for (int i = 0; i < parts.length; i++) {
+            parts[i] = lent.parts().get(i).asReadOnlyBuffer();
+        }
+        ByteBuf body = Unpooled.wrappedBuffer(parts);
         monitor.addZeroCopyBytes(lent.bytes());
         ctx.write(body).addListener(done -> {
             monitor.addZeroCopyBytes(-lent.bytes());

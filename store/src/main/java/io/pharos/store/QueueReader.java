@@ -218,7 +218,9 @@ final class QueueReader {
         int wanted = request.isCounted() && filter == TagFilter.ALL
                 ? Math.min(Math.max(1, request.maxMessages()), scanned)
                 : scanned;
-        Entries entries = new Entries((int) Math.min(max - from, wanted));
+        Entries entries = new Entries(
+                (int) Math.min(max - from, wanted),
+                filter == TagFilter.ALL ? cursor.maxBufferedBytes() : Long.MAX_VALUE);
         // An entry of a batch topic stands for many messages, which only a counted read limits.
         queue.read(from, wanted < scanned ? Math.min(max, from + wanted) : max, entries);
         RangeLoader loader = new RangeLoader(entries, filter);

@@ -177,6 +177,20 @@ class PlainBatchTest {
         }
     }
 
+    @Test
+    void nameIsSpecialExactlyIfItStartsWithASpecialPrefix() {
+        List<String> names = List.of("_", "__", "__L", "__S", "__LITE", "__LITE_TOPIC", "__SHARDINGKEY", "DELAY");
+        for (String prefix : names) {
+            for (String name : names) {
+                Message batch = batch("T", List.of(name + "\u0001v"), new Random(1));
+
+                assertThat(PlainBatch.of(batch, StoreRig.PRODUCER, List.of("TIMER_", prefix)) == null)
+                        .as("%s with the prefix %s", name, prefix)
+                        .isEqualTo(name.startsWith(prefix));
+            }
+        }
+    }
+
     private static void appendWithKey(MessageStore store, String key) {
         Message batch = batch("T", List.of("KEYS\u0001" + key, "KEYS\u0001" + key), new Random(1));
         assertThat(store.appendIfPlain(batch, List.of(), false)).isNotNull();

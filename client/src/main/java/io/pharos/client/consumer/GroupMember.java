@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 final class GroupMember {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
     private static final Duration TICK = Duration.ofMillis(500);
-    private static final long WAIT_STEP_NANOS = Duration.ofMillis(5).toNanos();
+    private static final long FIRST_WAIT_STEP_NANOS = 100_000;
+    private static final long MAX_WAIT_STEP_NANOS = Duration.ofMillis(5).toNanos();
 
     final ConsumerContext context;
     final Offsets offsets;
@@ -145,13 +146,15 @@ final class GroupMember {
     boolean await(Duration timeout, BooleanSupplier condition) {
         long deadline = context.nowNanos() + timeout.toNanos();
         boolean interrupted = false;
+        long step = FIRST_WAIT_STEP_NANOS;
         try {
             while (!context.guard.get(condition::getAsBoolean)) {
                 if (context.nowNanos() - deadline >= 0) {
                     return false;
                 }
                 interrupted |= Thread.interrupted();
-                LockSupport.parkNanos(WAIT_STEP_NANOS);
+                LockSupport.parkNanos(step);
+                step = Math.min(MAX_WAIT_STEP_NANOS, step + step / 4);
             }
             return true;
         } finally {

@@ -32,6 +32,9 @@ final class PulledMessage implements ReceivedMessage {
     private final MessageQueue queue;
     private final int localRetries;
 
+    /** Kept here, because reading it from the record is a cache miss for the thread that polls. */
+    private final int heapBytes;
+
     PulledMessage(MessageRecord record, String topic, MessageQueue queue, int localRetries) {
         this.record = record;
         batch = null;
@@ -39,6 +42,7 @@ final class PulledMessage implements ReceivedMessage {
         this.topic = topic;
         this.queue = queue;
         this.localRetries = localRetries;
+        heapBytes = record.size() + OVERHEAD_BYTES;
     }
 
     /** A member of a batch record. */
@@ -49,6 +53,7 @@ final class PulledMessage implements ReceivedMessage {
         topic = queue.topic();
         this.queue = queue;
         localRetries = 0;
+        heapBytes = batch.maxRecordBytes(index) + OVERHEAD_BYTES;
     }
 
     /** The copy keeps a message that is retried for long from retaining its whole pull response. */
@@ -66,11 +71,7 @@ final class PulledMessage implements ReceivedMessage {
     }
 
     int heapBytes() {
-        return (batch == null ? record.size() : batch.recordBytes(index)) + OVERHEAD_BYTES;
-    }
-
-    private ByteBuffer bodyView() {
-        return batch == null ? record.body() : batch.body(index);
+        return heapBytes;
     }
 
     private String propertiesText() {
@@ -101,7 +102,10 @@ final class PulledMessage implements ReceivedMessage {
 
     @Override
     public byte[] body() {
-        ByteBuffer view = bodyView();
+        if (batch != null) {
+            return batch.copyOfBody(index);
+        }
+        ByteBuffer view = record.body();
         byte[] stored = new byte[view.remaining()];
         view.get(stored);
         try {
@@ -118,7 +122,7 @@ final class PulledMessage implements ReceivedMessage {
 
     @Override
     public ByteBuffer storedBody() {
-        return bodyView().asReadOnlyBuffer();
+        return (batch == null ? record.body() : batch.body(index)).asReadOnlyBuffer();
     }
 
     @Override

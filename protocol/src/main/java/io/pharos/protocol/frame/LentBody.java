@@ -21,7 +21,11 @@ public final class LentBody {
      */
     public LentBody(List<ByteBuffer> parts, Runnable owner) {
         this.parts = List.copyOf(parts);
-        this.bytes = parts.stream().mapToInt(ByteBuffer::remaining).sum();
+        int total = 0;
+        for (ByteBuffer part : parts) {
+            total += part.remaining();
+        }
+        this.bytes = total;
         this.owner = owner;
     }
 

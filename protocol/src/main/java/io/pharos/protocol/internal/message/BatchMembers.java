@@ -130,6 +130,18 @@ public final class BatchMembers {
         return batch.slice(starts[index] + BODY_AT, bodyBytes(index));
     }
 
+    /** A copy of a member's body, which is never compressed by itself. */
+    public byte[] copyOfBody(int index) {
+        int from = starts[index] + BODY_AT;
+        int length = bodyBytes(index);
+        if (batch.hasArray()) {
+            return Arrays.copyOfRange(batch.array(), batch.arrayOffset() + from, batch.arrayOffset() + from + length);
+        }
+        byte[] body = new byte[length];
+        batch.get(from, body);
+        return body;
+    }
+
     /** A member's properties, with those that the broker has added. */
     public String properties(int index) {
         ByteBuffer text = ByteBuffer.allocate(propertiesBytes(index));
@@ -147,6 +159,11 @@ public final class BatchMembers {
     /** The size of a member as an ordinary record. */
     public int recordBytes(int index) {
         return template.length + bodyBytes(index) + propertiesBytes(index);
+    }
+
+    /** An upper bound of {@link #recordBytes} that does not read the member. */
+    public int maxRecordBytes(int index) {
+        return template.length + starts[index + 1] - starts[index] - FIXED_BYTES + 1 + added.length;
     }
 
     /** A member as an ordinary record that owns its memory. */

@@ -50,6 +50,8 @@ final class BatchRecords {
                             member.sysFlag()))
                     .isEqualTo(List.of(true, 7L + i, 1_000L + i, "T", 0));
             assertThat(member.properties()).isEqualTo(members.properties(i));
+            assertThat(ByteBuffer.wrap(members.copyOfBody(i))).isEqualTo(member.body());
+            assertThat(members.maxRecordBytes(i)).isGreaterThanOrEqualTo(member.size());
             if (!accepted.isEmpty()) {
                 assertThat(accepted).hasSize(members.count());
                 assertThat(member.flag()).isEqualTo(accepted.get(i).flag());

@@ -31,6 +31,10 @@ final class PropertyScanner {
 
     private final ByteBuffer bytes;
     private final List<String> specialNames;
+
+    /** A Bloom filter of how the special names start, which rules out most other names. */
+    private final long specialStarts;
+
     private final int keyPrefix;
     private final int tagPrefix;
 
@@ -50,6 +54,7 @@ final class PropertyScanner {
         this.isPacked = isPacked;
         this.bytes = bytes;
         this.specialNames = specialNames;
+        specialStarts = startBits(specialNames);
         keyPrefix = topic.hashCode() * FACTOR + '#';
         tagPrefix = (keyPrefix * FACTOR + 'T') * FACTOR + '#';
         hashes = new int[isPacked ? 16 : messages];
@@ -168,7 +173,24 @@ final class PropertyScanner {
         return power * POWERS[left];
     }
 
+    /** One of 64 bits for the first three characters of a name. */
+    private static long startBit(int first, int second, int third) {
+        return 1L << (((first * FACTOR + second) * FACTOR + third) % Long.SIZE);
+    }
+
+    private static long startBits(List<String> prefixes) {
+        long bits = 0;
+        for (String prefix : prefixes) {
+            bits |= prefix.length() < 3 ? -1 : startBit(prefix.charAt(0), prefix.charAt(1), prefix.charAt(2));
+        }
+        return bits;
+    }
+
     private boolean isSpecial(int from, int to) {
+        if (to - from >= 3
+                && (specialStarts & startBit(bytes.get(from), bytes.get(from + 1), bytes.get(from + 2))) == 0) {
+            return false;
+        }
         for (int n = 0; n < specialNames.size(); n++) {
             String prefix = specialNames.get(n);
             int matched = 0;

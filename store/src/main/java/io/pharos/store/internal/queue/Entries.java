@@ -14,6 +14,8 @@ public final class Entries {
     public static final int BYTES = 20;
 
     private final ByteBuffer bytes;
+    private final long maxRecordBytes;
+    private long recordBytes;
     private long from;
 
     /** The queue offset after each entry's messages; null if each has one. */
@@ -21,6 +23,12 @@ public final class Entries {
 
     /** Allocates space for a number of entries. */
     public Entries(int maxEntries) {
+        this(maxEntries, Long.MAX_VALUE);
+    }
+
+    /** The entries of a batch topic also end once their records have more than a number of bytes. */
+    public Entries(int maxEntries, long maxRecordBytes) {
+        this.maxRecordBytes = maxRecordBytes;
         bytes = ByteBuffer.allocate(maxEntries * BYTES);
         bytes.limit(0);
     }
@@ -37,6 +45,7 @@ public final class Entries {
     void beginRanges(long offset) {
         begin(offset);
         ends = new long[1];
+        recordBytes = 0;
     }
 
     void add(long physical, int size, long tagsCode, long end) {
@@ -45,12 +54,13 @@ public final class Entries {
         all = i < all.length ? all : Arrays.copyOf(all, 4 * i);
         all[i] = end;
         ends = all;
+        recordBytes += size == HOLE ? 0 : size;
         bytes.putLong(physical).putInt(size).putLong(tagsCode);
     }
 
-    /** How many more entries can be added. */
+    /** How many more entries are wanted. */
     int remaining() {
-        return bytes.remaining() / BYTES;
+        return recordBytes > maxRecordBytes ? 0 : bytes.remaining() / BYTES;
     }
 
     /** Ends the filling. */
