@@ -10,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of one send request. */
 final class Batch {
@@ -20,13 +22,18 @@ final class Batch {
 
     private static final String BATCH_PROPERTIES = MessageProperties.format(Map.of(MessageProperties.WAIT, "true"));
 
+    /** The last compressed batch's buffer. A new one has to be zeroed, and is not in the CPU's cache. */
+    private static final AtomicReference<@Nullable ByteBuffer> SPARE = new AtomicReference<>();
+
     final List<PendingSend> sends;
     final Lane lane;
     final MessageQueue queue;
     final BrokerWindow broker;
     final long startNanos;
-    final int bytes;
     final boolean hasSynchronous;
+
+    /** The size of its messages, less what {@link #toRequest} has saved by compression. */
+    int bytes;
 
     /** How many of its messages have failed while the request was in flight. */
     int expired;
@@ -53,16 +60,21 @@ final class Batch {
         // A topic that is its own template cannot be created.
         String template = settings.autoCreateTopics() ? TEMPLATE_TOPIC : queue.topic();
         String properties = single ? first.properties() : BATCH_PROPERTIES;
-        ByteBuffer body = single ? first.body() : body();
         int sysFlag = first.sysFlag();
         // The members of a packed batch have no compression flags of their own.
-        if (!single && broker.hasBatchTopic && sysFlag == 0) {
+        boolean isPacked = !single && broker.hasBatchTopic && sysFlag == 0;
+        int compression = isPacked ? settings.batchCompression() : 0;
+        ByteBuffer body = single ? first.body() : body(compression == 0 ? null : SPARE.getAndSet(null));
+        if (isPacked) {
             properties += InnerBatch.describe(sends.size(), body.remaining());
-            ByteBuffer compressed =
-                    settings.batchCompression() == 0 ? body : BodyCodec.compress(settings.batchCompression(), body);
-            boolean isSmaller = compressed.remaining() < body.remaining();
-            sysFlag = InnerBatch.FLAGS | (isSmaller ? settings.batchCompression() : 0);
-            body = isSmaller ? compressed : body;
+            sysFlag = InnerBatch.FLAGS;
+        }
+        ByteBuffer compressed = compression == 0 ? body : BodyCodec.compress(compression, body);
+        if (compressed.remaining() < body.remaining()) {
+            SPARE.set(body);
+            sysFlag |= compression;
+            body = compressed;
+            bytes = compressed.remaining();
         }
         return new SendMessage(
                 single ? SendMessage.Form.SHORT : SendMessage.Form.BATCH,
@@ -82,7 +94,7 @@ final class Batch {
                 body);
     }
 
-    private ByteBuffer body() {
+    private ByteBuffer body(@Nullable ByteBuffer spare) {
         // Short loops of their own let the cache misses of many messages overlap.
         byte[][] entries = new byte[sends.size()][];
         for (int i = 0; i < entries.length; i++) {
@@ -92,7 +104,7 @@ final class Batch {
         for (byte[] entry : entries) {
             length += entry.length;
         }
-        ByteBuffer body = ByteBuffer.allocate(length);
+        ByteBuffer body = spare != null && spare.capacity() >= length ? spare.clear() : ByteBuffer.allocate(length);
         for (byte[] entry : entries) {
             body.put(entry);
         }

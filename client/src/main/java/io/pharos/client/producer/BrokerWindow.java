@@ -12,6 +12,9 @@ final class BrokerWindow {
     /** With this many requests of all topics in flight the brokers have enough to do, and one partial batch is enough. */
     private static final int BUSY_PRODUCER_REQUESTS = 16;
 
+    /** One is also enough with this many bytes in flight to a batch topic, where fuller batches compress better. */
+    private static final int BUSY_BATCH_TOPIC_BYTES = 4 << 10;
+
     private static final int MAX_REQUESTS = 64;
     private static final int MAX_BYTES = 2 << 20;
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
@@ -35,7 +38,9 @@ final class BrokerWindow {
     }
 
     boolean hasCapacity(boolean fullBatch) {
-        int partialBatches = producerRequests.get() < BUSY_PRODUCER_REQUESTS ? MAX_PARTIAL_BATCHES : 1;
+        boolean isBusy =
+                producerRequests.get() >= BUSY_PRODUCER_REQUESTS || (hasBatchTopic && bytes >= BUSY_BATCH_TOPIC_BYTES);
+        int partialBatches = isBusy ? 1 : MAX_PARTIAL_BATCHES;
         return bytes < MAX_BYTES && requests < (fullBatch && !failing ? MAX_REQUESTS : partialBatches);
     }
 

@@ -12,6 +12,7 @@ import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.extension.GetDedupWindow;
 import io.pharos.protocol.frame.ResponseCode;
@@ -226,6 +227,7 @@ final class TopicSender {
                 queue,
                 broker,
                 context.clock().monotonicNanos());
+        SendMessage message = batch.toRequest(settings);
         lane.requests++;
         broker.started(batch.bytes);
         // Giving up early helps only if another broker can take the messages; otherwise it just creates duplicates.
@@ -233,7 +235,7 @@ final class TopicSender {
                 ? Collections.min(
                         List.of(context.requestTimeout(), settings.sendTimeout().dividedBy(3)))
                 : settings.sendTimeout();
-        CompletableFuture<Acknowledgement> request = rpc.callChecked(broker.address, batch.toRequest(settings), timeout)
+        CompletableFuture<Acknowledgement> request = rpc.callChecked(broker.address, message, timeout)
                 .thenApply(response ->
                         Acknowledgement.of(response.ext(), batch.sends.size(), batch.sends.get(0).observed != null));
         inFlight.put(batch, request);
