@@ -15,6 +15,9 @@ import org.apache.rocketmq.common.message.Message;
 
 /** Produces and consumes JSON events with Apache RocketMQ's client. It has its own JVM, because its libraries clash with ours. */
 public final class ApacheClientLoad {
+    /** Tells results from the lines that the client logs. */
+    static final String RESULT = "rates ";
+
     private static final int THREADS = 4;
     private static final int BATCH = 100;
 
@@ -30,7 +33,8 @@ public final class ApacheClientLoad {
         int batches = Integer.parseInt(arguments[0]) / BATCH / THREADS;
         for (int i = 1; i < arguments.length; i += 2) {
             double produced = produce(arguments[i], arguments[i + 1], batches);
-            System.out.println(produced + " " + consume(arguments[i], arguments[i + 1], batches * BATCH * THREADS));
+            System.out.println(
+                    RESULT + produced + " " + consume(arguments[i], arguments[i + 1], batches * BATCH * THREADS));
         }
     }
 

@@ -2,13 +2,13 @@ package io.pharos.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -178,8 +178,10 @@ public final class ClientBenchmark implements Callable<Integer> {
         Process load = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        List<String> turns =
-                new String(load.getInputStream().readAllBytes(), UTF_8).lines().toList();
+        List<String> turns = new String(load.getInputStream().readAllBytes(), UTF_8)
+                .lines()
+                .filter(line -> line.startsWith(ApacheClientLoad.RESULT))
+                .toList();
         if (load.onExit().join().exitValue() != 0) {
             throw new IOException("Apache RocketMQ's client failed with the error above");
         }
@@ -189,8 +191,8 @@ public final class ClientBenchmark implements Callable<Integer> {
                     systems.get(turn % systems.size()).name(),
                     turn / systems.size() - warmUp,
                     Map.of(
-                            "Apache's client produces JSON events: messages/s", Double.valueOf(rates[0]),
-                            "Apache's client consumes JSON events: messages/s", Double.valueOf(rates[1])));
+                            "Apache's client produces JSON events: messages/s", Double.valueOf(rates[1]),
+                            "Apache's client consumes JSON events: messages/s", Double.valueOf(rates[2])));
         }
     }
 
@@ -257,30 +259,20 @@ public final class ClientBenchmark implements Callable<Integer> {
         }
     }
 
-    /** One restart empties the page cache, so at most eight rounds, warm-up included, find topics that were not read yet. */
     private void catchUp(List<MessagingSystem> systems) throws IOException {
         List<String> topics = fill(systems);
-        for (MessagingSystem system : systems) {
-            system.createTopic("tail");
-            system.restartCold();
-        }
-        for (int round = -warmUp; round < rounds; round++) {
-            int number = round;
+        Map<String, CatchUp> loads = new LinkedHashMap<>();
+        try {
             for (MessagingSystem system : systems) {
-                double alone = ClientWorkloads.sendP99(
-                        system.sender("tail"),
-                        () -> Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds)));
-                double beside = ClientWorkloads.sendP99(system.sender("tail"), () -> {
-                    for (int read = 1; read <= COLD_READS; read++) {
-                        ClientWorkloads.consumeCold(
-                                system, "", coldTopic(topics, number, read), messages / topics.size());
-                    }
-                });
-                record(
-                        system.name(),
-                        round,
-                        Map.of("send p99 alone, ms", alone, "send p99 beside a cold read, ms", beside));
+                loads.put(system.name(), new CatchUp(system, topics, messages / topics.size(), warmUp + rounds));
             }
+            for (int round = -warmUp; round < rounds; round++) {
+                for (Map.Entry<String, CatchUp> load : loads.entrySet()) {
+                    record(load.getKey(), round, load.getValue().round(Duration.ofSeconds(seconds)));
+                }
+            }
+        } finally {
+            loads.values().forEach(CatchUp::close);
         }
     }
 

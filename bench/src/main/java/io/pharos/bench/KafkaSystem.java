@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -92,7 +93,7 @@ final class KafkaSystem implements MessagingSystem {
 
     private void awaitNodes() throws IOException {
         long start = System.nanoTime();
-        try (Admin admin = Admin.create(settings(Map.of()))) {
+        try (Admin admin = Admin.create(settings(address, Map.of()))) {
             while (admin.describeCluster()
                             .nodes()
                             .toCompletionStage()
@@ -116,6 +117,11 @@ final class KafkaSystem implements MessagingSystem {
     }
 
     @Override
+    public String address() {
+        return address;
+    }
+
+    @Override
     public String name() {
         return "Kafka";
     }
@@ -132,7 +138,7 @@ final class KafkaSystem implements MessagingSystem {
 
     @Override
     public void createTopics(List<String> topics) throws IOException {
-        try (Admin admin = Admin.create(settings(Map.of()))) {
+        try (Admin admin = Admin.create(settings(address, Map.of()))) {
             admin.createTopics(topics.stream()
                             .map(topic -> new NewTopic(topic, QUEUES, (short) nodes.size()))
                             .toList())
@@ -168,7 +174,7 @@ final class KafkaSystem implements MessagingSystem {
 
     private Sender sender(List<String> topics, List<String> keys, Map<String, Object> overrides) {
         KafkaProducer<String, byte[]> producer =
-                new KafkaProducer<>(settings(overrides), new StringSerializer(), new ByteArraySerializer());
+                new KafkaProducer<>(settings(address, overrides), new StringSerializer(), new ByteArraySerializer());
         topics.forEach(producer::partitionsFor);
         Rotation<String> nextTopic = new Rotation<>(topics);
         Rotation<String> nextKey = new Rotation<>(keys);
@@ -189,7 +195,8 @@ final class KafkaSystem implements MessagingSystem {
 
     @Override
     public Receiver receiver(String topic, String group) {
-        KafkaConsumer<byte[], byte[]> consumer = consumer(Map.of("group.id", group, "auto.offset.reset", "earliest"));
+        KafkaConsumer<byte[], byte[]> consumer =
+                consumer(address, Map.of("group.id", group, "auto.offset.reset", "earliest"));
         consumer.subscribe(List.of(topic));
         return receiver(consumer);
     }
@@ -197,15 +204,20 @@ final class KafkaSystem implements MessagingSystem {
     /** Kafka's consumer fetches nothing before its first poll. */
     @Override
     public Receiver assigningReceiver(String topic) {
-        KafkaConsumer<byte[], byte[]> consumer = consumer(Map.of("auto.offset.reset", "earliest"));
+        return assigningReceiver(address, topic);
+    }
+
+    static Receiver assigningReceiver(String address, String topic) {
+        KafkaConsumer<byte[], byte[]> consumer = consumer(address, Map.of("auto.offset.reset", "earliest"));
         consumer.assign(consumer.partitionsFor(topic).stream()
                 .map(partition -> new TopicPartition(topic, partition.partition()))
                 .toList());
         return receiver(consumer);
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> overrides) {
-        return new KafkaConsumer<>(settings(overrides), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    private static KafkaConsumer<byte[], byte[]> consumer(String address, Map<String, Object> overrides) {
+        return new KafkaConsumer<>(
+                settings(address, overrides), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
     private static Receiver receiver(KafkaConsumer<byte[], byte[]> consumer) {
@@ -219,12 +231,13 @@ final class KafkaSystem implements MessagingSystem {
 
             @Override
             public void close() {
-                consumer.close();
+                // Otherwise it waits half a second for its last fetch, which would be a pause in a catch-up.
+                consumer.close(CloseOptions.timeout(Duration.ZERO));
             }
         };
     }
 
-    private Map<String, Object> settings(Map<String, Object> overrides) {
+    private static Map<String, Object> settings(String address, Map<String, Object> overrides) {
         Map<String, Object> all = new HashMap<>(overrides);
         all.put("bootstrap.servers", address);
         return all;

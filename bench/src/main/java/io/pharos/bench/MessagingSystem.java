@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 
 /** A system that is also read from. */
 interface MessagingSystem extends ProduceTarget {
+    /** What its clients connect to. */
+    String address();
+
     /** The only member of a new group, reading one topic from its start. */
     interface Receiver extends AutoCloseable {
         /** Passes on the bodies of one poll, and returns their number. */

@@ -95,7 +95,8 @@ final class PharosSystem implements MessagingSystem {
                 Server.StartupProbe.ANY);
     }
 
-    String address() {
+    @Override
+    public String address() {
         return "127.0.0.1:" + nameServer.port();
     }
 
@@ -162,7 +163,11 @@ final class PharosSystem implements MessagingSystem {
 
     @Override
     public Receiver assigningReceiver(String topic) {
-        return receiver(client.consumer(topic).startPolling(), client.queues(topic));
+        return assigningReceiver(client, topic);
+    }
+
+    static Receiver assigningReceiver(PharosClient client, String topic) {
+        return receiver(client.consumer(topic).manualCommit().startPolling(), client.queues(topic));
     }
 
     private static Receiver receiver(PollConsumer consumer, List<MessageQueue> toAssign) {
