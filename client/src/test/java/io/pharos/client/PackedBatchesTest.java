@@ -54,6 +54,27 @@ class PackedBatchesTest extends ClusterFixture implements ClusterFixture.OnBatch
         });
     }
 
+    /** All producers of a JVM share the buffer from which batches are compressed. */
+    @Test
+    void concurrentProducersKeepTheirBodiesApart() {
+        IntStream.range(0, 3)
+                .mapToObj(number -> cluster.topic("Apart" + number, 1))
+                .map(topic -> CompletableFuture.runAsync(() -> sendAndCompare(topic), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private void sendAndCompare(String topic) {
+        List<String> bodies = IntStream.range(0, 2_000)
+                .mapToObj(i -> (topic + i).repeat(1 + i % 40))
+                .toList();
+        try (Producer own =
+                client.producer().sendTimeout(TIMEOUT).maxBatchBytes(8 << 10).start()) {
+            bodies.forEach(body -> own.sendOneWay(Message.of(topic, body).withOrderingKey("0")));
+        }
+        assertThat(read(topic, bodies.size())).map(ReceivedMessage::text).isEqualTo(bodies);
+    }
+
     @Test
     void failedMemberIsRetriedAlone() {
         String topic = cluster.topic("Retried", 1);

@@ -60,6 +60,9 @@ final class SendBuffer {
         int bytes = 0;
         for (PendingSend send : sends) {
             bytes += send.heapBytes();
+            // Loads the future and its callbacks into this core's cache. Here, unlike in completing, the misses
+            // overlap.
+            int unused = send.future.getNumberOfDependents();
         }
         freeBytes.release(bytes);
         sends.forEach(PendingSend::completeFuture);
