@@ -246,6 +246,8 @@ public final class ClientBenchmark implements Callable<Integer> {
         for (int round = -warmUp; round < rounds; round++) {
             for (MessagingSystem system : systems) {
                 system.restartCold();
+                // Kafka answers before it leads its partitions again.
+                Server.pause(Duration.ofSeconds(4));
                 for (int read = 1; read <= COLD_READS; read++) {
                     String topic = coldTopic(topics, round, read);
                     String name = "read one of 64 topics from a cold disk, number " + read + " after a restart";
