@@ -3,14 +3,17 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
+import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetMinOffset;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.message.MessageRecord;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +70,27 @@ class StoredTierTest {
             }
 
             assertThat(rig.group.bodies(broker)).containsExactly("first", "second", "new");
+        }
+    }
+
+    /** Only the bucket of a lost broker, whose backups have the file {@code .settings}. */
+    @Test
+    void backupSettingsKeepOpening(@TempDir Path directory) throws Exception {
+        StoredFormatsTest.unzip("/formats/tier-settings.zip", directory);
+        long written = Long.parseLong(Files.readString(directory.resolve("written-millis")));
+        try (TierRig rig = new TierRig(directory, false)) {
+            rig.group.setClockAhead(Duration.ofMillis(written - Clock.system().wallMillis()));
+
+            assertThat(rig.restore(1, true).settings().lines())
+                    .containsExactly("fileReservedTime=720", "messageDelayLevel=1s 1h");
+            Broker broker = rig.start(1);
+
+            assertThat(StandardCharsets.UTF_8
+                            .decode(rig.ok(broker, new GetBrokerConfig()).body())
+                            .toString()
+                            .lines())
+                    .contains("fileReservedTime=720");
+            assertThat(rig.group.bodies(broker)).containsExactly("old");
         }
     }
 }
