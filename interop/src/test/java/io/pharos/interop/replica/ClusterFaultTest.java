@@ -149,7 +149,7 @@ class ClusterFaultTest {
         scene.traffic().betweenFaults(master);
     }
 
-    private static void check(Cluster cluster, Traffic traffic) throws Exception {
+    private void check(Cluster cluster, Traffic traffic) throws Exception {
         traffic.pause();
         cluster.awaitRepaired();
         cluster.machines.forEach(traffic::assertStored);
@@ -158,6 +158,7 @@ class ClusterFaultTest {
         }
         if (cluster.bucket().isPresent()) {
             TierOutage.assertTierIsIntact(cluster);
+            TierOutage.assertBackupIsComplete(cluster, directory);
         } else {
             cluster.inspector.assertEqualLogs(cluster.brokers());
         }

@@ -2,7 +2,11 @@ package io.pharos.interop.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.tier.internal.Restore;
 import io.pharos.protocol.internal.storage.VerifyTier;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.internal.object.S3Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +52,21 @@ record TierOutage() implements Fault {
                     .extracting(VerifyTier.Answer::missing, VerifyTier.Answer::corrupt, VerifyTier.Answer::strays)
                     .containsOnly(0L);
             assertThat(cluster.machines).allMatch(machine -> cluster.logStart(machine) > 0);
+        });
+    }
+
+    /** Restores the newest backup into a new directory below {@code parent}. The group stays the tier's owner. */
+    static void assertBackupIsComplete(Cluster cluster, Path parent) {
+        String url = "file://" + cluster.bucket().orElseThrow();
+        // The master may replace the backup while it is read.
+        Inspector.nowOrEventually("a complete backup").untilAsserted(() -> {
+            try (ObjectStore objects = ObjectStores.openExisting(url, S3Settings.DEFAULTS)) {
+                Restore.Result restored = Restore.run(objects, Files.createTempDirectory(parent, "restored"), false);
+
+                assertThat(restored.warnings()).isEmpty();
+                assertThat(restored.packs()).isPositive();
+                assertThat(restored.settings().lines()).contains(History.DELAY_LEVELS);
+            }
         });
     }
 
