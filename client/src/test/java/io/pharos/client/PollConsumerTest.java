@@ -9,6 +9,7 @@ import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.message.Message;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.MessageQueue;
@@ -20,6 +21,21 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class PollConsumerTest extends ClusterFixture {
+    @Test
+    void latestSkipsNothingInAQueueThatWasAddedWhileTheGroupWasStopped() {
+        ConsumerBuilder builder =
+                client.consumer("grown").subscribe(cluster.topic("Grown", 1)).startFrom(StartPosition.LATEST);
+        builder.startPolling().close();
+        cluster.topic("Grown", 2);
+        await().until(() -> client.queues("Grown").size() == 2);
+        assertThat(producer.send(Message.of("Grown", "added").withOrderingKey("1"))
+                        .queue()
+                        .queueId())
+                .isEqualTo(1);
+
+        assertThat(pollText(builder.startPolling(), 1)).containsExactly("added");
+    }
+
     @Test
     void assignsSeeksAndCommitsInBothDirections() {
         send(cluster.topic("Manual", 1), 0, 10);

@@ -124,8 +124,16 @@ public final class OffsetHandlers {
             return found(offset.getAsLong());
         }
         if (Boolean.FALSE.equals(request.setZeroIfNotFound())) {
-            throw new RequestFailed(
-                    ResponseCode.QUERY_NOT_FOUND, "Not found, do not set to zero, maybe this group boot first");
+            ExtFields added = isAddedQueue(request.consumerGroup(), request.topic(), request.queueId())
+                    ? ExtFields.of(
+                            QueryConsumerOffset.ADDED_QUEUE_OFFSET,
+                            Long.toString(queues.minOffset(request.topic(), request.queueId())))
+                    : ExtFields.EMPTY;
+            return new Reply(
+                    ResponseCode.QUERY_NOT_FOUND,
+                    "Not found, do not set to zero, maybe this group boot first",
+                    added,
+                    Command.NO_BODY);
         }
         offsets.starting(request.consumerGroup(), request.topic(), request.queueId());
         if (isAddedQueue(request.consumerGroup(), request.topic(), request.queueId())) {

@@ -22,7 +22,14 @@ record BrokerOffsetStore(ConsumerContext context) implements OffsetStore {
                         .thenApply(response -> decode(address, response)));
     }
 
-    private static OptionalLong decode(String address, Command response) {
+    private OptionalLong decode(String address, Command response) {
+        // Starting at the end of an added queue would skip messages that are newer than the group.
+        String added = response.ext().get(QueryConsumerOffset.ADDED_QUEUE_OFFSET);
+        if (added != null
+                && context.settings.start() == StartPosition.LATEST
+                && !context.settings.subscriptions().isEmpty()) {
+            return OptionalLong.of(Long.parseLong(added));
+        }
         return response.code() == ResponseCode.QUERY_NOT_FOUND
                 ? OptionalLong.empty()
                 : OptionalLong.of(QueryConsumerOffset.Answer.from(

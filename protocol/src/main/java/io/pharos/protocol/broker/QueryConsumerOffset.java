@@ -27,6 +27,9 @@ public record QueryConsumerOffset(
     public static final RequestSpec<QueryConsumerOffset> SPEC =
             new RequestSpec<>(14, "QUERY_CONSUMER_OFFSET", QueryConsumerOffset::decode);
 
+    /** A field of a Pharos broker's response 22: the first offset of a queue that was added after the group had started. */
+    public static final String ADDED_QUEUE_OFFSET = "pharosAddedQueueOffset";
+
     private static QueryConsumerOffset decode(Command command) {
         FieldReader fields = new FieldReader("QUERY_CONSUMER_OFFSET", command.ext());
         return new QueryConsumerOffset(
