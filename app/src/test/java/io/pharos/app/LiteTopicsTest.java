@@ -2,11 +2,13 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.LiteConsumer;
 import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.message.SendReceipt;
@@ -131,6 +133,37 @@ class LiteTopicsTest {
         assertThat(cluster.ok("lite list chats")).containsPattern("gateways +1 +1 +0 +0");
         assertThatThrownBy(() -> Message.of("chats", "x").withLiteTopic("a b"))
                 .isInstanceOf(InvalidArgumentException.class);
+    }
+
+    @Test
+    void positionIsRefusedWhileABrokerGroupIsDownAndAppliesAfterwards() throws Exception {
+        cluster.ok("topic create chats --queues 1 --attribute message.type=LITE");
+        cluster.ok("group create gateways --attribute lite.bind.topic=chats");
+        await().until(() -> client.queues("chats").size() == 2);
+        String owner = client.producer()
+                .sendTimeout(LONG)
+                .start()
+                .send(Message.of("chats", "hello").withLiteTopic("alice"))
+                .queue()
+                .brokerName();
+        LiteConsumer consumer = client.consumer("gateways").startLite("chats");
+        consumer.subscribe("alice");
+        consumer.ack(consumer.receive(1, LONG, LONG).get(0));
+
+        cluster.stopBroker(owner);
+        await().until(() -> client.queues("chats").size() == 1);
+        consumer.unsubscribe("alice");
+        assertThatThrownBy(() -> consumer.subscribe("alice", 0))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining(owner);
+        assertThat(consumer.subscriptions()).isEmpty();
+
+        cluster.startBroker(owner);
+        await().until(() -> client.queues("chats").size() == 2);
+        consumer.subscribe("alice", 0);
+        assertThat(consumer.receive(1, LONG, LONG))
+                .extracting(popped -> popped.message().text())
+                .containsExactly("hello");
     }
 
     @Test

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
+import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.TopicNotFoundException;
@@ -70,6 +72,16 @@ class PopConsumerTest extends ClusterFixture {
         assertThat(consumer.receive(1, TIMEOUT, Duration.ZERO)).isEmpty();
         consumer.ack(first);
         assertThat(texts(consumer.receive(1, TIMEOUT, TIMEOUT))).containsExactly("1");
+    }
+
+    @Test
+    void latestStartsAtTheMessagesAfterTheGroupsFirstStart() {
+        send(cluster.topic("Latest", 2), 0, 3);
+        ConsumerBuilder builder = client.consumer("latest").subscribe("Latest").startFrom(StartPosition.LATEST);
+        builder.startPopping().close();
+        send("Latest", 3, 4);
+
+        assertThat(texts(builder.startPopping().receive(32, TIMEOUT, TIMEOUT))).containsExactly("3");
     }
 
     @Test

@@ -62,7 +62,11 @@ public final class LiteConsumer implements AutoCloseable {
         add(name, null);
     }
 
-    /** Moves the group to a position in a name, and subscribes to it. It does nothing if this consumer has the name already. */
+    /**
+     * Moves the group to a position in a name, and subscribes to it. It does nothing if this consumer has the name already.
+     *
+     * @throws io.pharos.client.error.UnavailableException if a broker group of the parent topic is down; call it again later
+     */
     public void subscribe(String name, StartPosition position) {
         add(name, position.toLiteStart());
     }
@@ -76,8 +80,26 @@ public final class LiteConsumer implements AutoCloseable {
     private void add(String name, LiteSubscription.@Nullable Start start) {
         List<String> one = List.of(Arguments.liteTopic(name));
         pops.checkOpen();
-        Futures.join(inTurn(
-                () -> send(LiteSubscription.Action.PARTIAL_ADD, one, start).thenRun(() -> names.add(name))));
+        Futures.join(inTurn(() -> (start == null || names.contains(name)
+                        ? send(LiteSubscription.Action.PARTIAL_ADD, one, start)
+                        : addAt(one, start))
+                .thenRun(() -> names.add(name))));
+    }
+
+    /**
+     * A renewal does not repeat the position, so every broker group must get it now. A broker ignores it while it has the
+     * subscription, which a missed unsubscribe or a failed attempt may have left there.
+     */
+    private CompletableFuture<Void> addAt(List<String> added, LiteSubscription.Start start) {
+        return Futures.all(pops.callAllOrNone(topic, request(LiteSubscription.Action.PARTIAL_REMOVE, added, null)))
+                .thenCompose(removed -> Futures.all(
+                        pops.callAllOrNone(topic, request(LiteSubscription.Action.PARTIAL_ADD, added, start))));
+    }
+
+    private Request request(
+            LiteSubscription.Action action, List<String> changed, LiteSubscription.@Nullable Start start) {
+        return new ChangeLiteSubscriptions(
+                List.of(new LiteSubscription(action, clientId, group, topic, changed, start)));
     }
 
     /** Messages that it holds can still be acknowledged. */
@@ -137,9 +159,7 @@ public final class LiteConsumer implements AutoCloseable {
 
     private CompletableFuture<Void> send(
             LiteSubscription.Action action, List<String> changed, LiteSubscription.@Nullable Start start) {
-        Request request = new ChangeLiteSubscriptions(
-                List.of(new LiteSubscription(action, clientId, group, topic, changed, start)));
-        return CompletableFuture.allOf(pops.callAll(request).stream()
+        return CompletableFuture.allOf(pops.callAll(request(action, changed, start)).stream()
                 .map(response -> response.thenAccept(
                         done -> ChangeLiteSubscriptions.evicted(done.ext()).forEach(names::remove)))
                 .toArray(CompletableFuture<?>[]::new));

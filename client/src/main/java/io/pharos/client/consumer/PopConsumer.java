@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -58,6 +59,9 @@ public final class PopConsumer implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
+    /** Producers keep the lite topics of an absent broker group there for this long. */
+    private static final Duration RESTART_TIME = Duration.ofMinutes(2);
+
     private final ClientContext context;
     private final Observer observer;
     private final ConsumerSettings settings;
@@ -72,6 +76,9 @@ public final class PopConsumer implements AutoCloseable {
 
     /** Brokers that have just failed. They are tried last. */
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+    /** By broker group, when a route that listed it was last replaced. */
+    private final Map<String, Long> lastListedNanos = new ConcurrentHashMap<>();
 
     private volatile CompletableFuture<Void> routeChanged = new CompletableFuture<>();
     private volatile boolean closed;
@@ -89,6 +96,10 @@ public final class PopConsumer implements AutoCloseable {
     void start(boolean allowMissingTopics) {
         for (String topic : settings.topics()) {
             watches.add(context.routes().watch(topic, route -> {
+                long now = context.clock().monotonicNanos();
+                routes.getOrDefault(topic, Route.MISSING)
+                        .readable()
+                        .forEach(queue -> lastListedNanos.put(queue.brokerName(), now));
                 routes.put(topic, route);
                 CompletableFuture<Void> waiting = routeChanged;
                 routeChanged = new CompletableFuture<>();
@@ -116,6 +127,21 @@ public final class PopConsumer implements AutoCloseable {
             checkFilters();
         } catch (InvalidArgumentException | BrokerException invalid) {
             LOG.warn("invalid SQL filter group=[{}] reason=[{}]", settings.group(), invalid.getMessage());
+        }
+        if (settings.start() == StartPosition.LATEST) {
+            routes.forEach(this::startAtEnd);
+        }
+    }
+
+    private void startAtEnd(String topic, Route route) {
+        try {
+            new PopStart(rpc, route, settings.group(), context.requestTimeout()).storeEndOffsets();
+        } catch (UnavailableException | BrokerException failure) {
+            LOG.warn(
+                    "start offsets not stored, brokers choose them for a new group group=[{}] topic=[{}] reason=[{}]",
+                    settings.group(),
+                    topic,
+                    failure.getMessage());
         }
     }
 
@@ -323,18 +349,39 @@ public final class PopConsumer implements AutoCloseable {
 
     /** Sends a request to the master of each broker. */
     List<CompletableFuture<Command>> callAll(Request request) {
-        List<CompletableFuture<Command>> responses = new ArrayList<>();
+        List<String> masters = new ArrayList<>();
         for (MessageQueue source : sources()) {
             String address = routes.getOrDefault(source.topic(), Route.MISSING).master(source.brokerName());
             if (address != null) {
-                responses.add(rpc.callChecked(address, request, context.requestTimeout()));
+                masters.add(address);
             }
         }
-        if (responses.isEmpty()) {
+        return callEach(masters, request);
+    }
+
+    /** As {@link #callAll}, but sends nothing and throws if a broker group has no master, or may be restarting. */
+    List<CompletableFuture<Command>> callAllOrNone(String topic, Request request) {
+        long now = context.clock().monotonicNanos();
+        Set<String> brokers =
+                sources().stream().map(MessageQueue::brokerName).collect(Collectors.toCollection(TreeSet::new));
+        lastListedNanos.values().removeIf(nanos -> now - nanos > RESTART_TIME.toNanos());
+        Route route = routes.getOrDefault(topic, Route.MISSING);
+        lastListedNanos.keySet().stream()
+                .filter(broker -> route.master(broker) == null)
+                .forEach(brokers::add);
+        List<String> masters =
+                brokers.stream().map(broker -> masterOf(topic, broker)).toList();
+        return callEach(masters, request);
+    }
+
+    private List<CompletableFuture<Command>> callEach(List<String> masters, Request request) {
+        if (masters.isEmpty()) {
             throw new UnavailableException(
                     "no broker of " + settings.topics() + " has a master; try again later", null);
         }
-        return responses;
+        return masters.stream()
+                .map(address -> rpc.callChecked(address, request, context.requestTimeout()))
+                .toList();
     }
 
     private CompletableFuture<?> notification(MessageQueue source) {
