@@ -103,6 +103,21 @@ public final class Message {
         return new Message(topic, body, tag, keys, Collections.unmodifiableMap(all), orderingKey, timing);
     }
 
+    /**
+     * Adds the application properties of a received message, and keeps those that this message has. It leaves out the
+     * idempotency key, which would make this message a duplicate, and also the priority and the failure cause.
+     */
+    public Message withPropertiesOf(ReceivedMessage source) {
+        Message copy = this;
+        for (Map.Entry<String, String> property : source.properties().entrySet()) {
+            String name = property.getKey();
+            if (!SystemProperties.NOT_INHERITED.contains(name) && !properties.containsKey(name)) {
+                copy = copy.withProperty(name, property.getValue());
+            }
+        }
+        return copy;
+    }
+
     /** Messages of one producer with the same ordering key go to one queue, in the order of the send calls. */
     public Message withOrderingKey(String value) {
         checkText("ordering key", value);

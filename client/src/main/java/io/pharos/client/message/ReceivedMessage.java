@@ -60,7 +60,10 @@ public interface ReceivedMessage {
     /** All properties, those of the system included. */
     Map<String, String> allProperties();
 
-    /** The application's properties. */
+    /**
+     * The application's properties, including the idempotency key and the priority. To pass them on to a new message, use
+     * {@link Message#withPropertiesOf}.
+     */
     default Map<String, String> properties() {
         Map<String, String> own = new LinkedHashMap<>(allProperties());
         own.keySet().removeAll(SystemProperties.NAMES);

@@ -1,6 +1,8 @@
 package io.pharos.client.message;
 
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.priority.Priorities;
 import java.util.Set;
 
 /** Property names that brokers and clients interpret, and that applications therefore cannot set. */
@@ -43,6 +45,10 @@ final class SystemProperties {
             "TRANSACTION_CHECK_TIMES",
             LiteTopics.PROPERTY,
             LiteTopics.OFFSET);
+
+    /** Applications see these, but they describe one message and not those that are made from it. */
+    static final Set<String> NOT_INHERITED =
+            Set.of(Deduplication.IDEMPOTENCY_KEY, Priorities.PROPERTY, ReceivedMessage.FAILURE_CAUSE);
 
     private SystemProperties() {}
 }
