@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 class ListenerTest extends StarterFixture {
     static class Filtering {
@@ -101,6 +103,52 @@ class ListenerTest extends StarterFixture {
                     await().untilAsserted(() -> assertThat(context.getBean(OrderLists.class).seen)
                             .containsExactly(List.of(new Order(1), new Order(2))));
                 });
+    }
+
+    interface Shipping {}
+
+    static class Warehouse extends Orders implements Shipping {}
+
+    static class LazyShipping {
+        @Bean
+        @Lazy
+        Shipping shipping() {
+            return new Warehouse();
+        }
+    }
+
+    @Test
+    void lazyBeanThatIsDeclaredByItsInterfaceListensOnceItIsCreated() {
+        send(order(1));
+
+        application.withUserConfiguration(LazyShipping.class).run(context -> {
+            Warehouse warehouse = (Warehouse) context.getBean(Shipping.class);
+
+            assertThat(context.getBean(PharosListenerRegistry.class).isRunning(group))
+                    .isTrue();
+            await().untilAsserted(() -> assertThat(warehouse.seen).containsExactly(new Order(1)));
+        });
+    }
+
+    @Test
+    void messagesWithThePropertiesOfAReceivedOneAreNotItsDuplicates() {
+        String deduplicated = topic + "-dedup";
+        PHAROS.withTopic(deduplicated, 1, Map.of("dedup.window", "1h"));
+        application.run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            template.send(
+                    Message.of(deduplicated, "order").withIdempotencyKey("42").withProperty("region", "eu"));
+            ReceivedMessage order = read(deduplicated, 1).get(0);
+
+            template.send(Message.of(deduplicated, "lamp").withPropertiesOf(order));
+            template.send(Message.of(deduplicated, "desk")
+                    .withProperty("region", "us")
+                    .withPropertiesOf(order));
+
+            assertThat(read(deduplicated, 3).subList(1, 3))
+                    .map(ReceivedMessage::properties)
+                    .containsExactly(Map.of("region", "eu"), Map.of("region", "us"));
+        });
     }
 
     @Test

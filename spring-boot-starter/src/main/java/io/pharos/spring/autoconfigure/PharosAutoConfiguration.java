@@ -9,6 +9,7 @@ import io.pharos.spring.PharosClientCustomizer;
 import io.pharos.spring.PharosMessageConverter;
 import io.pharos.spring.PharosTemplate;
 import io.pharos.spring.internal.PharosProperties;
+import io.pharos.spring.internal.listener.LateBeans;
 import io.pharos.spring.internal.listener.ListenerRegistry;
 import io.pharos.spring.internal.listener.ListenerScanner;
 import org.springframework.beans.factory.ObjectProvider;
@@ -67,13 +68,25 @@ public final class PharosAutoConfiguration {
     }
 
     @Bean
+    static LateBeans pharosLateBeans() {
+        return new LateBeans();
+    }
+
+    @Bean
     ListenerRegistry pharosListenerRegistry(
+            LateBeans lateBeans,
             ConfigurableListableBeanFactory beans,
             PharosProperties properties,
             PharosClient client,
             PharosMessageConverter converter,
             ObjectProvider<ClientMetrics> metrics) {
-        return new ListenerRegistry(new ListenerScanner(
-                beans, properties.listener(), client, converter, metrics.getIfAvailable(() -> ClientMetrics.NONE)));
+        return new ListenerRegistry(
+                lateBeans,
+                new ListenerScanner(
+                        beans,
+                        properties.listener(),
+                        client,
+                        converter,
+                        metrics.getIfAvailable(() -> ClientMetrics.NONE)));
     }
 }

@@ -18,19 +18,28 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Converts messages to the parameters of an annotated method, and calls it. Thread-safe. */
 final class ListenerMethod implements BatchListener {
     private static final int MAX_TYPE_DEPTH = 8;
 
-    private final Object bean;
+    /** Looked up at the first call, when a lazy bean is complete and has all its proxies. */
+    private final SingletonSupplier<Object> bean;
+
     private final Method invocable;
     private final boolean batch;
     private final boolean takesMessage;
     private final Function<ReceivedMessage, Object> payload;
 
     /** Throws {@link IllegalArgumentException} for a method that cannot be a listener. */
-    ListenerMethod(Object bean, Class<?> beanClass, Method method, boolean batch, PharosMessageConverter converter) {
+    ListenerMethod(
+            SingletonSupplier<Object> bean,
+            Class<?> proxyClass,
+            Class<?> beanClass,
+            Method method,
+            boolean batch,
+            PharosMessageConverter converter) {
         Assert.isTrue(
                 method.getReturnType() == void.class
                         && !AnnotatedElementUtils.hasAnnotation(method, Async.class)
@@ -44,7 +53,7 @@ final class ListenerMethod implements BatchListener {
         this.batch = batch;
         takesMessage = count == 2;
         payload = reader(parameter(beanClass, method, 0, batch), converter);
-        invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+        invocable = AopUtils.selectInvocableMethod(method, proxyClass);
         ReflectionUtils.makeAccessible(invocable);
     }
 
@@ -111,9 +120,9 @@ final class ListenerMethod implements BatchListener {
     private void invoke(Object first, Object second) throws Exception {
         try {
             if (takesMessage) {
-                invocable.invoke(bean, first, second);
+                invocable.invoke(bean.obtain(), first, second);
             } else {
-                invocable.invoke(bean, first);
+                invocable.invoke(bean.obtain(), first);
             }
         } catch (InvocationTargetException failure) {
             ReflectionUtils.rethrowException(failure.getTargetException());

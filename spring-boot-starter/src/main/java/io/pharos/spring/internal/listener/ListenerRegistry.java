@@ -17,22 +17,45 @@ public final class ListenerRegistry
     /** As in Spring for Apache Kafka: listeners stop before the web server and the task executors. */
     private static final int PHASE = Integer.MAX_VALUE - 100;
 
+    private final LateBeans lateBeans;
     private final ListenerScanner scanner;
     private final Map<String, ListenerContainer> containers = new ConcurrentSkipListMap<>();
     private volatile boolean started;
 
-    public ListenerRegistry(ListenerScanner scanner) {
+    public ListenerRegistry(LateBeans lateBeans, ListenerScanner scanner) {
+        this.lateBeans = lateBeans;
         this.scanner = scanner;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        for (ListenerContainer container : scanner.scan()) {
-            ListenerContainer other = containers.putIfAbsent(container.settings.group, container);
-            if (other != null) {
-                throw new IllegalStateException(other.name + " and " + container.name + " both use the group ["
-                        + container.settings.group + "], so each would miss messages; give each its own group");
+        lateBeans.reportTo((name, bean) -> scanner.scanCreated(name, bean, this::register));
+        register(scanner.scan());
+    }
+
+    /** Registers all or none, because Spring creates a lazy bean again after a failure. */
+    private void register(List<ListenerContainer> found) {
+        try {
+            found.forEach(this::add);
+            if (started) {
+                found.stream()
+                        .filter(container -> container.settings.autoStartup)
+                        .forEach(ListenerContainer::start);
             }
+        } catch (RuntimeException failure) {
+            for (ListenerContainer container : found) {
+                containers.remove(container.settings.group, container);
+                CompletableFuture<Void> unused = container.drain();
+            }
+            throw failure;
+        }
+    }
+
+    private void add(ListenerContainer container) {
+        ListenerContainer other = containers.putIfAbsent(container.settings.group, container);
+        if (other != null) {
+            throw new IllegalStateException(other.name + " and " + container.name + " both use the group ["
+                    + container.settings.group + "], so each would miss messages; give each its own group");
         }
     }
 
@@ -56,6 +79,8 @@ public final class ListenerRegistry
 
     @Override
     public void start() {
+        // Set first, because a running listener may create a lazy bean that has further ones.
+        started = true;
         try {
             containers.values().stream()
                     .filter(container -> container.settings.autoStartup)
@@ -64,7 +89,6 @@ public final class ListenerRegistry
             stop();
             throw failure;
         }
-        started = true;
     }
 
     @Override

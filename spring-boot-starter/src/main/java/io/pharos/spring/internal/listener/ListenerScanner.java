@@ -11,11 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanExpressionException;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -25,6 +30,7 @@ import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Finds the annotated methods of all beans, also of lazy ones, and makes a container for each. */
 public final class ListenerScanner {
@@ -35,6 +41,9 @@ public final class ListenerScanner {
     private final PharosClient client;
     private final PharosMessageConverter converter;
     private final ClientMetrics metrics;
+
+    /** The beans whose listeners have containers. */
+    private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
     public ListenerScanner(
             ConfigurableListableBeanFactory beans,
@@ -53,17 +62,39 @@ public final class ListenerScanner {
         List<ListenerContainer> containers = new ArrayList<>();
         for (String beanName : beans.getBeanNamesForType(Object.class)) {
             Class<?> type = AutoProxyUtils.determineTargetClass(beans, beanName);
-            if (type == null
-                    || type.getName().startsWith("org.springframework.")
-                    || ScopedProxyUtils.isScopedTarget(beanName)) {
-                continue;
+            if (type != null && !listenersOf(beanName, type).isEmpty()) {
+                // Creating a lazy bean has it scanned by its real class.
+                Object bean = beans.getBean(beanName);
+                scan(beanName, type, bean, containers::addAll);
             }
-            Class<?> beanClass = ClassUtils.getUserClass(type);
-            annotatedMethods(beanClass)
-                    .forEach(
-                            (method, annotation) -> containers.add(container(beanName, beanClass, method, annotation)));
         }
         return containers;
+    }
+
+    private void scan(String beanName, Class<?> type, Object bean, Consumer<List<ListenerContainer>> register) {
+        Map<Method, PharosListener> methods = listenersOf(beanName, type);
+        if (!methods.isEmpty() && !registered.contains(beanName)) {
+            register.accept(methods.entrySet().stream()
+                    .map(method -> container(
+                            beanName, bean, ClassUtils.getUserClass(type), method.getKey(), method.getValue()))
+                    .toList());
+            registered.add(beanName);
+        }
+    }
+
+    /** Scans a singleton whose creation is about to end. */
+    void scanCreated(String beanName, Object bean, Consumer<List<ListenerContainer>> register) {
+        if (!(bean instanceof FactoryBean)
+                && beans.containsBeanDefinition(beanName)
+                && beans.getMergedBeanDefinition(beanName).isSingleton()) {
+            scan(beanName, AopProxyUtils.ultimateTargetClass(bean), bean, register);
+        }
+    }
+
+    private static Map<Method, PharosListener> listenersOf(String beanName, Class<?> type) {
+        return type.getName().startsWith("org.springframework.") || ScopedProxyUtils.isScopedTarget(beanName)
+                ? Map.of()
+                : annotatedMethods(ClassUtils.getUserClass(type));
     }
 
     private static Map<Method, PharosListener> annotatedMethods(Class<?> type) {
@@ -78,15 +109,21 @@ public final class ListenerScanner {
         }
     }
 
-    private ListenerContainer container(String beanName, Class<?> type, Method method, PharosListener annotation) {
+    private ListenerContainer container(
+            String beanName, Object bean, Class<?> type, Method method, PharosListener annotation) {
         String name = "@PharosListener " + type.getName() + "." + method.getName();
-        Object bean = beans.getBean(beanName);
         try {
             Assert.isTrue(beans.isSingleton(beanName), "its bean is not a singleton; remove the bean's scope");
             return new ListenerContainer(
                     name,
                     new ListenerSettings(annotation, defaults, this::resolve),
-                    new ListenerMethod(bean, type, method, annotation.batch(), converter),
+                    new ListenerMethod(
+                            SingletonSupplier.of(() -> beans.getBean(beanName)),
+                            bean.getClass(),
+                            type,
+                            method,
+                            annotation.batch(),
+                            converter),
                     client,
                     metrics);
         } catch (IllegalArgumentException
