@@ -1,6 +1,7 @@
 package io.pharos.interop.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.message.MessageTrace;
@@ -10,7 +11,12 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.PollConsumer;
+import io.pharos.client.consumer.PopConsumer;
+import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.consumer.PushConsumer;
+import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.TopicNotFoundException;
 import io.pharos.client.message.Compression;
 import io.pharos.client.message.Message;
@@ -35,6 +41,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
@@ -117,6 +124,30 @@ class ClientCompatibilityTest {
         return apacheConsumers.consumed(name).stream()
                 .map(Receiver.Consumed::body)
                 .toList();
+    }
+
+    @Test
+    void newPopGroupWithLatestReceivesExactlyTheLaterMessages() {
+        String topic = topic("PopLatest", 1);
+        producer.send(Message.of(topic, "earlier"));
+        PollConsumer witness = client.consumer("pop-witness").subscribe(topic).startPolling();
+        // Apache RocketMQ adds a message to its queue after it has acknowledged the send.
+        assertThat(witness.poll(Duration.ofMinutes(1))).hasSize(1);
+        PopConsumer consumer = client.consumer("pop-latest")
+                .subscribe(topic)
+                .startFrom(StartPosition.LATEST)
+                .startPopping();
+        producer.send(Message.of(topic, "later"));
+        Callable<List<PoppedMessage>> receive =
+                () -> consumer.receive(32, Duration.ofMinutes(1), Duration.ofSeconds(1));
+
+        if (kind == Broker.Kind.OLD_STOCK) {
+            assertThatThrownBy(receive::call).as("4.9.7 has no pop").isInstanceOf(BrokerException.class);
+        } else {
+            assertThat(await().until(receive, messages -> !messages.isEmpty()))
+                    .map(popped -> popped.message().text())
+                    .containsExactly("later");
+        }
     }
 
     @Test
