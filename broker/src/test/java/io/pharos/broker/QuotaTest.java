@@ -401,6 +401,25 @@ class QuotaTest {
     }
 
     @Test
+    void bulkPullLeavesTheRateToOtherConsumers() {
+        for (int i = 0; i < 99; i++) {
+            bank.ok(send("T", "m"));
+        }
+        int flags = PullMessage.SUBSCRIPTION | PullMessage.BULK;
+        PullMessage bulk = new PullMessage(false, "readers", "T", 0, 0, 32, flags, 0, 0, "*", 0, "TAG", 1 << 20);
+        set(SHOP, Limit.MESSAGES_OUT, 10_000);
+        assertThat(BrokerRig.bodies(shop.ok(bulk))).hasSize(100);
+
+        set(SHOP, Limit.BYTES_OUT, 1_000);
+        assertThat(shop.ok(bulk).body().remaining()).isBetween(500, 1_000);
+
+        clock.advance(Duration.ofSeconds(1));
+        set(TOPIC, Limit.MESSAGES_OUT, 10);
+        assertThat(BrokerRig.bodies(bank.ok(bulk))).hasSizeBetween(1, 10);
+        shop.ok(pull("others", 0));
+    }
+
+    @Test
     void throttledPopIsEmptyAndLeasesNothing() throws Exception {
         set(TOPIC, Limit.BYTES_OUT, 1);
         Command popped = shop.ok(pop(0));

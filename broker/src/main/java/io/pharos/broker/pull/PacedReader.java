@@ -1,6 +1,7 @@
 package io.pharos.broker.pull;
 
 import io.pharos.broker.queue.internal.QueueSource;
+import io.pharos.broker.queue.internal.ReadLimits;
 import io.pharos.broker.queue.internal.ReadPacer;
 import io.pharos.broker.queue.internal.ReadPermit;
 import io.pharos.broker.queue.internal.ReadResult;
@@ -42,24 +43,31 @@ record PacedReader(PullReader reader, QueueSource source) {
                 .whenComplete((result, failure) -> permit.settle(result));
     }
 
-    /** A bulk pull ignores the number of messages, so it becomes an ordinary one if that number is limited. */
     private static PullMessage within(ReadPermit permit, PullMessage request) {
-        boolean counted = permit.maxMessages() != Integer.MAX_VALUE;
-        if (!counted && permit.maxBytes() == Integer.MAX_VALUE) {
+        return shortened(request, permit.maxMessages(), permit.maxBytes());
+    }
+
+    /** A bulk pull could otherwise use minutes of a user's or a topic's rate, and stop their other consumers. */
+    static PullMessage withinBurst(PullMessage request, @Nullable String user, ReadLimits limits) {
+        return request.has(PullMessage.BULK)
+                ? shortened(request, Integer.MAX_VALUE, limits.burstBytes(user, request.topic()))
+                : request;
+    }
+
+    /** A bulk pull ignores the number of messages, so it becomes an ordinary one if that number is limited. */
+    private static PullMessage shortened(PullMessage request, int messages, int bytes) {
+        boolean counted = messages != Integer.MAX_VALUE;
+        if (!counted && bytes == Integer.MAX_VALUE) {
             return request;
         }
-        Integer maxBytes = request.maxBytes();
-        if (permit.maxBytes() != Integer.MAX_VALUE
-                && (maxBytes == null || maxBytes <= 0 || maxBytes > permit.maxBytes())) {
-            maxBytes = permit.maxBytes();
-        }
+        int maxBytes = Math.min(PullReader.maxBytes(request), bytes);
         return new PullMessage(
                 request.lite(),
                 request.consumerGroup(),
                 request.topic(),
                 request.queueId(),
                 request.queueOffset(),
-                Math.min(request.maxMessages(), permit.maxMessages()),
+                Math.min(request.maxMessages(), messages),
                 counted ? request.sysFlag() & ~PullMessage.BULK : request.sysFlag(),
                 request.commitOffset(),
                 request.suspendMillis(),

@@ -81,15 +81,19 @@ final class PullReader {
     }
 
     private QueueRead readOf(PullMessage request, long offset, TagSelection tags) {
-        Integer requested = request.maxBytes();
         TagFilter filter = tags.isAll() ? TagFilter.ALL : tags;
         return new QueueRead(
                 request.topic(),
                 request.queueId(),
                 offset,
                 maxMessages(request),
-                requested == null || requested <= 0 ? MAX_BYTES : requested,
+                maxBytes(request),
                 tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : filter);
+    }
+
+    static int maxBytes(PullMessage request) {
+        Integer requested = request.maxBytes();
+        return requested == null || requested <= 0 ? MAX_BYTES : requested;
     }
 
     private static int maxMessages(PullMessage request) {

@@ -148,7 +148,8 @@ public final class Pulling implements ArrivalListener {
     public CompletionStage<Reply> pull(PullMessage request, Exchange exchange) {
         try {
             String logId = request.has(PullMessage.BULK) ? progress.logId() : null;
-            return logId == null ? begin(request, exchange) : beginInLog(request, exchange, logId);
+            PullMessage limited = PacedReader.withinBurst(request, exchange.credential(), polls.limits());
+            return logId == null ? begin(limited, exchange) : beginInLog(limited, exchange, logId);
         } catch (RequestFailed refusal) {
             throw recordRefusal(request, exchange.connection(), refusal);
         }

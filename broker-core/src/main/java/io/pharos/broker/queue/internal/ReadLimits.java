@@ -2,7 +2,7 @@ package io.pharos.broker.queue.internal;
 
 import org.jspecify.annotations.Nullable;
 
-/** The rate limits of consumer groups, which the quota feature provides. Thread-safe. */
+/** The rate limits of reads, which the quota feature provides. Thread-safe. */
 public interface ReadLimits {
     /** For a broker without quotas. */
     ReadLimits NONE = (group, place, wakeUp) -> null;
@@ -15,4 +15,12 @@ public interface ReadLimits {
      */
     @Nullable
     ReadPacer pacer(String group, Object place, Runnable wakeUp);
+
+    /**
+     * The size of a response that stays within one second of a user's and a topic's rates, however small its messages
+     * are. Returns {@link Integer#MAX_VALUE} if they have no rate.
+     */
+    default int burstBytes(@Nullable String user, String topic) {
+        return Integer.MAX_VALUE;
+    }
 }

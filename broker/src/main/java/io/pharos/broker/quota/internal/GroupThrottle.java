@@ -7,6 +7,7 @@ import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.protocol.internal.quota.GetColdDataInfo;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.message.RecordFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +31,22 @@ public final class GroupThrottle implements ReadLimits {
     @Override
     public @Nullable ReadPacer pacer(String group, Object place, Runnable wakeUp) {
         return table.appliesTo(QuotaSubject.Kind.GROUP, group) ? new Pacer(group, place, wakeUp) : null;
+    }
+
+    @Override
+    public int burstBytes(@Nullable String user, String topic) {
+        long max = Integer.MAX_VALUE;
+        for (Usage usage : shared.usages().of(user, topic)) {
+            TokenBucket bytes = usage.rate(Limit.BYTES_OUT);
+            if (bytes != null) {
+                max = Math.min(max, bytes.perSecond());
+            }
+            TokenBucket messages = usage.rate(Limit.MESSAGES_OUT);
+            if (messages != null && messages.perSecond() < max) {
+                max = Math.min(max, messages.perSecond() * RecordFormat.SMALLEST);
+            }
+        }
+        return (int) max;
     }
 
     /** Removes the usages whose quotas were deleted. */
