@@ -38,10 +38,11 @@ public record AccessSettings(KeyValues config) {
             String allow = plane + "Allow";
             String signed = plane + "Signed";
             String names = plane + "Certificates";
-            addIfLost(keys, other, allow, it -> it.config.has(allow) && !it.is(allow, "*"));
+            addIfLost(keys, other, allow, it -> it.restricts(allow));
             addIfLost(keys, other, signed, it -> it.is(signed, "true"));
             addIfLost(keys, other, names, it -> !it.is(names, ""));
         }
+        addIfLost(keys, other, "proxyAllow", it -> it.restricts("proxyAllow"));
         for (List<String> strict : List.of(
                 List.of("tls.server.mode", "enforcing"),
                 List.of("tls.server.need.client.auth", "require"),
@@ -70,6 +71,14 @@ public record AccessSettings(KeyValues config) {
         if (protects.test(other) && !protects.test(this)) {
             keys.add(key);
         }
+    }
+
+    /** Pharos does not show an empty list, which admits nobody. Apache RocketMQ has neither lists nor {@code clientSigned}. */
+    private boolean restricts(String allowList) {
+        return (config.has(allowList) || config.has("clientSigned"))
+                && Stream.of(value(allowList).split("[;,]", -1))
+                        .map(String::strip)
+                        .noneMatch(entry -> entry.equals("*") || entry.equals("0.0.0.0/0"));
     }
 
     private Set<String> words(String key) {

@@ -1,7 +1,9 @@
 package io.pharos.admin.internal.doctor;
 
+import io.pharos.admin.internal.access.AccessSettings;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Examples;
@@ -52,6 +54,10 @@ final class AccessChecks {
                                         "give it the userKeyFile of its group and restart it; if the key is lost, run 'pharos user rotate' for each user"));
                     }
                 });
+        client.gather(brokers, broker -> laxerReplicas(client, broker.ref(), modes))
+                .value()
+                .values()
+                .forEach(findings::addAll);
         if (modes.values().stream().allMatch("off"::equals)) {
             return new Partial<>(findings, List.of());
         }
@@ -67,6 +73,37 @@ final class AccessChecks {
                         .forEach(other ->
                                 compare(cluster.get(0), other, users.value()).ifPresent(findings::add)));
         return new Partial<>(findings, users.failures());
+    }
+
+    /** Compares the master with each slave. Apache RocketMQ has no mode, and another mode has a finding of its own. */
+    private static List<Finding> laxerReplicas(AdminClient client, BrokerRef group, Map<String, String> modes) {
+        String master = group.address();
+        String mode = modes.get(master);
+        List<Finding> findings = new ArrayList<>();
+        for (String slave : group.slaves()) {
+            if (mode != null && mode.equals(modes.get(slave))) {
+                AccessSettings ofMaster = settings(client, group, master);
+                AccessSettings ofSlave = settings(client, group, slave);
+                laxer(slave, master, ofSlave.laxerThan(ofMaster)).ifPresent(findings::add);
+                laxer(master, slave, ofMaster.laxerThan(ofSlave)).ifPresent(findings::add);
+            }
+        }
+        return findings;
+    }
+
+    private static AccessSettings settings(AdminClient client, BrokerRef group, String address) {
+        return new AccessSettings(
+                new BrokerClient(client, new BrokerRef(group.cluster(), group.name(), address, List.of())).config());
+    }
+
+    private static Optional<Finding> laxer(String replica, String other, List<String> settings) {
+        return settings.isEmpty()
+                ? Optional.empty()
+                : Optional.of(finding(
+                        replica,
+                        "admits callers that the replica " + other + " denies, because it has "
+                                + String.join(", ", settings),
+                        "give all replicas of the group the same security settings, and restart those that change"));
     }
 
     private static List<Finding> modes(Map<String, String> modes) {

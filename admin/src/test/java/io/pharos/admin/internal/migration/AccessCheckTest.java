@@ -36,6 +36,8 @@ class AccessCheckTest {
             aclEnable=true                  | accessReportOnly=true
             tls.server.mode=enforcing       | tls.server.mode=permissive
             clientAllow=10.0.0.0/8          | clientAllow=*
+            clientAllow=10.0.0.0/8          | clientAllow=::1;0.0.0.0/0
+            proxyAllow=                     | proxyAllow=*
             operatorSigned=true             | operatorSigned=false
             brokerCertificates=servers      | brokerCertificates=
             """)
