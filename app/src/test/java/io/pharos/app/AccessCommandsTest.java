@@ -240,6 +240,36 @@ class AccessCommandsTest {
     }
 
     @Test
+    void groupThatMissedARevocationDecidesOnlyForItself() throws Exception {
+        cluster.restartNameServer(0, List.of(SECURED[0], SECURED[3]));
+        secure("a", "b");
+        admin("user create former --save " + directory.resolve("former.json"));
+        admin("acl grant former All *");
+        admin("user update former --disable --broker b");
+
+        for (String change : List.of("kv put space key value", "fence set b --reason x --yes")) {
+            assertThat(cluster.fails(change + as("former"))).contains("code 16: broker b: ");
+        }
+        cluster.ok("fence set a --reason x --yes" + as("former"));
+
+        // A group that cannot decide leaves that to the others.
+        cluster.startBroker("open", SECURED[3]);
+        assertThat(cluster.fails("fence set open --reason x --yes" + as("former")))
+                .contains("code 16: broker b: ");
+        admin("fence set open --reason x --yes");
+        admin("kv put space key value");
+    }
+
+    @Test
+    void doctorComparesTheSecuritySettingsOfReplicas() throws Exception {
+        cluster.startBroker("a", "clientAllow=127.0.0.1", "proxyAllow=", "operatorAllow=*");
+        cluster.startBroker("slave", "brokerName=a", "brokerId=1", "brokerRole=SLAVE");
+
+        await().untilAsserted(() -> assertThat(cluster.fails("doctor"))
+                .contains("because it has clientAllow=*, proxyAllow=*", "because it has operatorAllow=*"));
+    }
+
+    @Test
     void deletedNameLeavesNoRightAndNoQuota() throws Exception {
         secure("a");
         admin("user create shop");

@@ -119,12 +119,13 @@ final class TestCluster implements AutoCloseable {
         Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(pair -> flags.put(pair[0], pair[1]));
         BrokerConfig config = BrokerConfig.reader().flags(flags).build();
         brokers.put(name, extra == null ? Broker.start(config, Clock.system()) : ExtendedBroker.start(config, extra));
+        String group = requireNonNull(flags.get("brokerName"));
         for (String address : requireNonNull(flags.get("namesrvAddr")).split(";", -1)) {
             await().until(() -> admin.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode)
                     .brokers()
-                    .containsKey(name));
+                    .containsKey(group));
         }
-        return new Discovery(admin).broker(name);
+        return new Discovery(admin).broker(group);
     }
 
     /** Restarts a name server on its port. Settings are {@code key=value}. */

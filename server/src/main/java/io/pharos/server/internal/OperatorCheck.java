@@ -1,6 +1,7 @@
 package io.pharos.server.internal;
 
 import io.pharos.protocol.auth.Signatures;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -11,9 +12,9 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,7 +32,6 @@ public final class OperatorCheck {
     public static final OperatorCheck NONE = new OperatorCheck(null, List::of);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int MAX_BROKERS_PER_CLUSTER = 16;
 
     private final @Nullable Peers peers;
     private final Supplier<List<BrokerData>> groups;
@@ -91,7 +91,7 @@ public final class OperatorCheck {
             throw undecided("no broker is registered");
         }
         return CompletableFuture.allOf(clusters.stream()
-                .map(cluster -> authorizeAtAnyBroker(brokers, cluster, authorization))
+                .map(cluster -> new Vote(brokers, authorization).ofCluster(cluster, target.broker()))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -107,28 +107,71 @@ public final class OperatorCheck {
         return one == null ? clusters.values() : List.of(one);
     }
 
-    /** One broker's consent suffices, because the others may be down or new. */
-    private static CompletableFuture<Void> authorizeAtAnyBroker(
-            Peers brokers, List<BrokerData> cluster, AuthorizeChange authorization) {
-        CompletableFuture<Void> allowed = new CompletableFuture<>();
-        AtomicReference<RequestFailed> refusal =
-                new AtomicReference<>(undecided("no broker responded with a decision"));
-        CompletableFuture<?>[] responses = cluster.stream()
-                .flatMap(group -> group.addresses().entrySet().stream())
-                .sorted(Map.Entry.comparingByKey())
-                .limit(MAX_BROKERS_PER_CLUSTER)
-                .map(replica -> brokers.call(replica.getValue(), authorization, TIMEOUT)
-                        .thenAccept(response -> {
-                            if (response.code() == ResponseCode.SUCCESS) {
-                                allowed.complete(null);
-                            } else if (response.code() == ResponseCode.NO_PERMISSION) {
-                                refusal.set(new RequestFailed(response.code(), String.valueOf(response.remark())));
-                            }
-                        }))
-                .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(responses)
-                .whenComplete((done, failure) -> allowed.completeExceptionally(Objects.requireNonNull(refusal.get())));
-        return allowed;
+    /** The decision of one cluster. Each broker group has its own users, and one may have missed a revocation. */
+    private static final class Vote {
+        private final Peers brokers;
+        private final AuthorizeChange authorization;
+
+        /** The result if no group decides. */
+        private volatile RequestFailed refusal = undecided("no broker responded with a decision");
+
+        Vote(Peers brokers, AuthorizeChange authorization) {
+            this.brokers = brokers;
+            this.authorization = authorization;
+        }
+
+        /** The named group decides. If it cannot, one of the others must allow the change, and none may deny it. */
+        CompletableFuture<Void> ofCluster(List<BrokerData> cluster, @Nullable String named) {
+            Map<String, CompletableFuture<Boolean>> votes = new HashMap<>();
+            cluster.forEach(group -> votes.put(group.brokerName(), ofGroup(group)));
+            return votes.getOrDefault(named, CompletableFuture.completedFuture(false))
+                    .thenCompose(allowed -> allowed ? CompletableFuture.allOf() : ofAll(votes.values()));
+        }
+
+        private CompletableFuture<Void> ofAll(Collection<CompletableFuture<Boolean>> votes) {
+            return CompletableFuture.allOf(votes.toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> {
+                        if (votes.stream().noneMatch(CompletableFuture::join)) {
+                            throw refusal;
+                        }
+                    });
+        }
+
+        /**
+         * Completes with true if a replica allows the change, and with false without a decision. Fails if the group
+         * denies it. A slave can lack new users, so its denial counts only in a group without a master.
+         */
+        private CompletableFuture<Boolean> ofGroup(BrokerData group) {
+            CompletableFuture<Boolean> vote = new CompletableFuture<>();
+            AtomicReference<@Nullable RequestFailed> denial = new AtomicReference<>();
+            boolean hasMaster = group.addresses().containsKey(0L);
+            CompletableFuture<?>[] responses = group.addresses().entrySet().stream()
+                    .map(replica -> brokers.call(replica.getValue(), authorization, TIMEOUT)
+                            .thenAccept(response -> {
+                                if (response.code() == ResponseCode.SUCCESS) {
+                                    vote.complete(true);
+                                } else if (response.code() == ResponseCode.NO_PERMISSION) {
+                                    RequestFailed reason = new RequestFailed(
+                                            response.code(),
+                                            "broker " + Quoted.bounded(group.brokerName()) + ": " + response.remark());
+                                    refusal = reason;
+                                    if (response.ext().get(AuthorizeChange.DENIED) != null
+                                            && (replica.getKey() == 0 || !hasMaster)) {
+                                        denial.set(reason);
+                                    }
+                                }
+                            }))
+                    .toArray(CompletableFuture<?>[]::new);
+            var unused = CompletableFuture.allOf(responses).whenComplete((done, failure) -> {
+                RequestFailed reason = denial.get();
+                if (reason == null) {
+                    vote.complete(false);
+                } else {
+                    vote.completeExceptionally(reason);
+                }
+            });
+            return vote;
+        }
     }
 
     private static RequestFailed undecided(String cause) {

@@ -4,6 +4,8 @@ import io.pharos.base.Clock;
 import io.pharos.broker.request.internal.RelayedConnection;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
@@ -171,7 +173,15 @@ final class UserQueries {
                 : access.evaluator.deny(
                         account, access.needs.of(List.of(resource), action, action), Plane.OPERATOR, operator);
         if (denial != null) {
-            throw access.refuse(denial, operator);
+            RequestFailed refusal = access.refuse(denial, operator);
+            if (refusal.code() != ResponseCode.NO_PERMISSION) {
+                throw refusal;
+            }
+            return new Reply(
+                    refusal.code(),
+                    refusal.remark(),
+                    ExtFields.builder().put(AuthorizeChange.DENIED, "true").build(),
+                    Command.NO_BODY);
         }
         return Reply.OK;
     }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param signed the operator's request and address
  */
 public record AuthorizeChange(@Nullable String topic, RelayRequest signed) implements Request {
+    /** A field of a response that denies the operator. Code 16 without it denies the name server itself. */
+    public static final String DENIED = "denied";
+
     public static final RequestSpec<AuthorizeChange> SPEC = new RequestSpec<>(
             31_105,
             "AUTHORIZE_CHANGE",
