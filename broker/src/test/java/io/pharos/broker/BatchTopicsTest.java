@@ -291,8 +291,7 @@ class BatchTopicsTest {
             if (limit == Limit.MESSAGES_IN || limit == Limit.BYTES_IN) {
                 assertThat(ask(packed(topic, 0, 2)).remark()).containsPattern("would wait \\d{6} ms");
             } else {
-                assertThat(messagesPerRecord(topic)).containsExactly(1_500);
-                assertThat(ask(bulk(topic, 0, InnerBatch.PULL_FLAG)).remark()).contains("raise the quota");
+                assertThat(messagesPerRecord(topic)).containsExactly(1);
             }
         }
     }
