@@ -1,5 +1,7 @@
 package io.pharos.controller.internal;
 
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.LogState;
 import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
@@ -101,6 +103,15 @@ final class Contacts {
 
     void refuses(Member member) {
         refusing.add(member.incarnation());
+    }
+
+    /** Drops the last heartbeat of a removed member. It could otherwise register the member again, or affect an election. */
+    void forget(Member member) {
+        Contact contact = byToken.remove(member.token());
+        if (contact != null) {
+            contact.response.completeExceptionally(
+                    new RequestFailed(ResponseCode.SYSTEM_BUSY, "the replica was removed"));
+        }
     }
 
     void removeExpired(long nowNanos) {

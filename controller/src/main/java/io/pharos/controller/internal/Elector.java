@@ -204,6 +204,7 @@ public final class Elector {
                                 + " is running or in the sync state set; stop it, and add another first");
             }
         }
+        group.members().stream().filter(member -> !remaining.contains(member)).forEach(leading.contacts::forget);
         GroupState next = group.withMembers(remaining, group.minInSync());
         return leading.propose(group, next).thenRun(() -> {
             GroupState now = store.find(group.name());

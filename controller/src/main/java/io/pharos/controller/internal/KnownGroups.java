@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,8 @@ final class KnownGroups implements GroupHistory {
 
     /** Writes the file if groups were added or removed. Blocks. */
     synchronized void update() {
-        Set<String> now = state.all().stream()
+        List<GroupState> groups = List.copyOf(state.all());
+        Set<String> now = groups.stream()
                 .filter(group -> !group.syncStateSet().isEmpty())
                 .map(GroupState::name)
                 .collect(Collectors.toSet());
@@ -65,7 +67,8 @@ final class KnownGroups implements GroupHistory {
                 file.write(String.join("\n", next).getBytes(StandardCharsets.UTF_8));
                 stored = next;
             }
-            current = now;
+            // A group without a sync state set, such as that of a standby region, can be removed too.
+            current = groups.stream().map(GroupState::name).collect(Collectors.toSet());
         } catch (IOException failure) {
             LOG.debug("known groups not written", failure);
         }
