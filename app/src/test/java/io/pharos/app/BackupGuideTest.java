@@ -10,6 +10,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Batches;
@@ -27,6 +28,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows docs/cluster/backup.md. */
 @Tag(Tags.INTEGRATION)
@@ -181,6 +184,72 @@ class BackupGuideTest {
                     .containsExactly("0=a", "1=b", "2=c", "3=d", "4=e", "5=f", "6=g"));
         }
         rig.awaitOutput("message find clicks --key key-e", "id-e");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"west, east", "west, west", "east, west"})
+    void groupWithTwoRegionsIsRestoredInEither(String lastActive, String target) throws Exception {
+        url = "file://" + directory.resolve("tier");
+        try (RegionRig regions = new RegionRig(
+                directory,
+                "tieredStoreUrl=" + url,
+                "tieredBackup=true",
+                "tieredWindowSeconds=1",
+                "minInSyncReplicas=1")) {
+            regions.start(regions.east, 1);
+            regions.start(regions.west, 1);
+            regions.awaitReady("west");
+            regions.eventually("topic create orders -q 1");
+            regions.eventually("mirror switch --to " + lastActive);
+            rig = lastActive.equals("east") ? regions.east : regions.west;
+            List<String> sent = rig.send(rig.awaitHealthy(), "order", 3, 0);
+            awaitBackup();
+            regions.east.stop(1);
+            regions.west.stop(1);
+
+            rig = target.equals("east") ? regions.east : regions.west;
+            ReplicaRig other = target.equals("east") ? regions.west : regions.east;
+            assertThat(offline("restore --from " + url + " --data " + rig.directory(2))
+                            .code())
+                    .isZero();
+            String remove = asWritten("replica remove broker-a --all --controller east1:9878") + " --yes";
+            regions.eventually(remove.replace("east1:9878", regions.east.controller(1)));
+            regions.eventually(remove.replace("east1:9878", regions.west.controller(1)));
+            regions.start(rig, 2);
+            regions.eventually(asWritten("mirror promote west").replace("west", target) + " --yes");
+            regions.start(other, 2);
+
+            sent.addAll(rig.send(rig.awaitHealthy(), "new", 1, 0));
+            regions.eventually("mirror switch --to " + (target.equals("east") ? "west" : "east"));
+            other.awaitMessagesEverywhere(sent);
+        }
+    }
+
+    @Test
+    void restoreNamesTheSecuritySettingsThatTheFileLacks() throws Exception {
+        url = "file://" + directory.resolve("tier");
+        List<String> security =
+                List.of("authenticationEnabled=true", "authorizationEnabled=true", "clientAllow=127.0.0.0/8");
+        List<String> settings = new ArrayList<>(security);
+        settings.addAll(List.of(
+                "tieredStoreUrl=" + url,
+                "tieredBackup=true",
+                "tieredWindowSeconds=1",
+                "enableControllerMode=false",
+                "initAuthenticationUser={\"username\":\"admin\",\"password\":\"the-secret-of-admin\"}"));
+        Path file = Files.write(directory.resolve("broker.conf"), settings);
+        try (ReplicaRig group = new ReplicaRig(directory, 1)) {
+            rig = group;
+            rig.signWith(new Credential("admin", "the-secret-of-admin"));
+            rig.start(1, settings.toArray(String[]::new));
+            awaitBackup();
+        }
+
+        assertThat(offline(asWritten(DRILL)).err()).isEmpty();
+        Files.writeString(file, "");
+        assertThat(offline(asWritten(RESTORE)).err())
+                .contains("warning: the broker ran with " + String.join(", ", security))
+                .doesNotContain("the-secret-of-admin");
     }
 
     @Test

@@ -154,7 +154,8 @@ public final class Region {
             adopt(theirs);
         } else if (tie) {
             conflict = "the regions " + name() + " and " + Quoted.bounded(theirs.name())
-                    + " both started as the active one; stop the brokers of one, remove the group from its controllers,"
+                    + " both started as the active one; stop the brokers of one, remove the group from its controllers"
+                    + " with 'pharos replica remove --all',"
                     + " and start them with empty directories and mirrorStandby=true";
         }
     }

@@ -29,7 +29,18 @@ public record BackupSettings(List<String> lines) {
             BrokerKeys.MESSAGE_DELAY_LEVEL,
             ServerKeys.AUTHENTICATION,
             AccessKeys.AUTHORIZATION,
-            AccessKeys.PLAIN_ACL);
+            AccessKeys.PLAIN_ACL,
+            ServerKeys.CLIENT_SIGNED,
+            ServerKeys.BROKER_SIGNED,
+            ServerKeys.OPERATOR_SIGNED,
+            ServerKeys.CLIENT_ALLOW,
+            ServerKeys.BROKER_ALLOW,
+            ServerKeys.PROXY_ALLOW,
+            ServerKeys.CLIENT_CERTIFICATES,
+            ServerKeys.BROKER_CERTIFICATES,
+            ServerKeys.OPERATOR_CERTIFICATES,
+            ServerKeys.TLS_MODE,
+            ServerKeys.TLS_CLIENT_AUTH);
 
     public static BackupSettings of(BrokerConfig config) {
         return new BackupSettings(KEYS.stream()
