@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +125,19 @@ final class GroupRig implements AutoCloseable {
 
     void wipe(int number) throws IOException {
         Files.move(directory(number), Files.createTempDirectory(folder, "wiped").resolve("store"));
+    }
+
+    /** Deletes a topic's queues in a stopped broker as Apache RocketMQ does, which keeps no list of queues or deletions. */
+    void deleteQueuesLikeApache(int number, String topic) throws IOException {
+        Path store = directory(number);
+        Files.move(
+                store.resolve("consumequeue").resolve(topic),
+                Files.createTempDirectory(folder, "removed").resolve(topic));
+        try (DirectoryStream<Path> manifests = Files.newDirectoryStream(store, "queues*")) {
+            for (Path manifest : manifests) {
+                Files.delete(manifest);
+            }
+        }
     }
 
     /** A master cannot give its state to a slave until the returned file, which is in a directory's place, is deleted. */

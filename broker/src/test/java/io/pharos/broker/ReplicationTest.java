@@ -18,6 +18,7 @@ import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,6 +173,76 @@ class ReplicationTest {
 
         assertThat(maxOffset(slave, "Other")).isEqualTo("1");
         assertThat(maxOffset(slave, "T")).isEqualTo("0");
+    }
+
+    /** Starts a master whose log has two segments of messages of a deleted topic, but no record of the deletion. */
+    private Broker takeOverWithADeletedTopic() throws Exception {
+        try (Broker former = group.start(0)) {
+            fill(former, 5);
+            group.rig.send(former, "Other", "kept", "");
+        }
+        group.deleteQueuesLikeApache(0, "T");
+        return group.start(0);
+    }
+
+    @Test
+    void topicThatApacheDeletedStaysEmptyOnEachGenerationOfSlaves() throws Exception {
+        Broker master = takeOverWithADeletedTopic();
+        for (int number = 1; number <= 2; number++) {
+            try (Broker slave = group.slave(number)) {
+                group.awaitCaughtUp(master, slave);
+                awaitQueuesCompared(number);
+                assertThat(maxOffset(slave, "T")).isEqualTo("0");
+            }
+            master.close();
+            master = group.start(number);
+        }
+
+        group.send(master, "new");
+
+        assertThat(group.bodies(master)).containsExactly("new");
+        assertThat(maxOffset(master, "Other")).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void interruptedFirstCopyKeepsOnlyTheNewMessagesOfATopicThatApacheDeleted(int newMessages) throws Exception {
+        Broker master = takeOverWithADeletedTopic();
+        group.interruptFirstCopy(0, 1, () -> group.slave(1));
+        fill(master, newMessages);
+        group.rig.send(master, "Later", "kept", "");
+
+        Broker slave = group.slave(1);
+        group.awaitCaughtUp(master, slave);
+        awaitQueuesCompared(1);
+
+        await().untilAsserted(() -> assertThat(maxOffset(slave, "Later")).isEqualTo("1"));
+        assertThat(maxOffset(slave, "T")).isEqualTo(Integer.toString(newMessages));
+    }
+
+    @Test
+    void queueListOfAnotherLogEmptiesNothing() throws Exception {
+        Broker master = takeOverWithADeletedTopic();
+        group.interruptFirstCopy(0, 1, () -> group.slave(1));
+        master.close();
+        try (Broker other = group.start(2)) {
+            fill(other, 8);
+        }
+        Files.createDirectories(group.directory(2).resolve("replication"));
+        Files.copy(queueList(1), queueList(2));
+
+        Broker slave = group.slave(2);
+        awaitQueuesCompared(2);
+
+        assertThat(maxOffset(slave, "T")).isEqualTo("8");
+    }
+
+    private Path queueList(int number) {
+        return group.directory(number).resolve("replication/master-queues");
+    }
+
+    private void awaitQueuesCompared(int number) {
+        await().until(() -> Files.notExists(queueList(number)));
     }
 
     private String maxOffset(Broker broker, String topic) throws Exception {

@@ -31,7 +31,6 @@ import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -347,14 +346,7 @@ class TierTest {
         rig.send(former, "deleted1");
         rig.fillSegment(former);
         former.close();
-        // Apache RocketMQ removes a topic's queues, and keeps no list of queues or deletions.
-        Path store = rig.group.directory(0);
-        Files.move(store.resolve("consumequeue/T"), folder.resolve("removed"));
-        try (DirectoryStream<Path> manifests = Files.newDirectoryStream(store, "queues*")) {
-            for (Path manifest : manifests) {
-                Files.delete(manifest);
-            }
-        }
+        rig.group.deleteQueuesLikeApache(0, "T");
         Broker next = recreatedBeforeTheUpload ? rig.start(0, noTier) : rig.start(0);
         if (!recreatedBeforeTheUpload) {
             rig.evict(next);

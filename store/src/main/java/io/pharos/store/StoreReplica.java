@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -210,6 +212,23 @@ final class StoreReplica implements ReplicaLog {
         });
         // Otherwise recovery would dispatch the records that were skipped.
         truncation.writeManifest();
+    }
+
+    @Override
+    public Set<QueueKey> queues() throws IOException {
+        Set<QueueKey> names = new HashSet<>();
+        for (QueueKey name : queues.names()) {
+            ConsumeQueue queue = queues.find(name.topic(), name.queueId());
+            if (queue != null && (queue.next() > 0 || queue.isCorrupt())) {
+                names.add(name);
+            }
+        }
+        return names;
+    }
+
+    @Override
+    public List<QueueKey> clearQueues(Set<QueueKey> names, long before) throws IOException {
+        return truncation.clearQueues(names, before);
     }
 
     @Override

@@ -12,6 +12,8 @@ import io.pharos.store.internal.queue.Queues;
 import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.store.internal.replica.LogBase;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -155,10 +157,52 @@ final class Truncation {
                     }
                 }
             }
-            if (!checkpoints.tryToMake(() -> true, () -> true)) {
-                throw new IOException("the checkpoint could not be written; check the disk");
-            }
+            checkpoint();
         });
+    }
+
+    private void checkpoint() throws IOException {
+        if (!checkpoints.tryToMake(() -> true, () -> true)) {
+            throw new IOException("the checkpoint could not be written; check the disk");
+        }
+    }
+
+    /** See {@link io.pharos.store.internal.replica.ReplicaLog#clearQueues}. Replication may go on meanwhile. */
+    List<QueueKey> clearQueues(Set<QueueKey> names, long before) throws IOException {
+        List<QueueKey> cleared = new ArrayList<>();
+        if (names.isEmpty()) {
+            return cleared;
+        }
+        flusher.flushAll();
+        exclusively(() -> {
+            try {
+                names.stream()
+                        .filter(name -> writer.withAppendsPaused(() -> clearIfOlder(name, before)))
+                        .forEach(cleared::add);
+            } catch (UncheckedIOException failure) {
+                throw failure.getCause();
+            }
+            // Otherwise recovery would dispatch their records again.
+            checkpoint();
+        });
+        return cleared;
+    }
+
+    private boolean clearIfOlder(QueueKey name, long before) {
+        synchronized (queues) {
+            try {
+                ConsumeQueue queue = queues.find(name.topic(), name.queueId());
+                long first = queue == null ? -1 : queue.firstPhysical();
+                if (queue == null || first < 0 || first >= before) {
+                    return false;
+                }
+                queue.clear();
+                queue.start();
+                return true;
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
     }
 
     void writeManifest() throws IOException {

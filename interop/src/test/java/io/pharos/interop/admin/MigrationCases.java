@@ -146,10 +146,7 @@ abstract class MigrationCases {
     void switchUnderLoadKeepsMessagesAndOffsets() throws IOException {
         BrokerClient apache = group.at(group.apache);
         apache.commit("offline", "orders", 1, 17);
-        Fixtures.createTopic(apache, "reused", QUEUES);
-        Fixtures.send(apache, "reused", "of the former owner", Map.of("WAIT", "false"));
-        await().until(() -> stored(group.apache, "reused").size() == 1);
-        apache.call(new DeleteTopicInBroker("reused"));
+        deleteTopics(apache);
         deferred = group.lab.deferredClient(clients, group.nameServer.address(), "transactions");
         deferred.order("half", "deferred", "open", "UNKNOW", "COMMIT_MESSAGE");
         deferred.order("half", "deferred", "rolled-back", "ROLLBACK_MESSAGE", "ROLLBACK_MESSAGE");
@@ -172,6 +169,8 @@ abstract class MigrationCases {
         assertThat(group.at(pharos).offsets().get("offline", "orders", 1)).isEqualTo(17);
         Fixtures.createTopic(group.at(pharos), "reused", QUEUES);
         assertThat(stored(pharos, "reused")).isEmpty();
+        assertThat(stored(pharos, "recreated")).isEmpty();
+        assertThat(stored(pharos, "refilled").values()).containsExactly("new");
         assertOldMasterServesNobody();
         awaitSends();
         workload.halt();
@@ -191,6 +190,19 @@ abstract class MigrationCases {
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(stored(pharos, "deferred").values()).containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    /** Deletes three topics with messages. Two are created again, and one of those gets a new message. */
+    private void deleteTopics(BrokerClient apache) {
+        for (String topic : List.of("reused", "recreated", "refilled")) {
+            Fixtures.createTopic(apache, topic, QUEUES);
+            IntStream.range(0, 3).forEach(i -> Fixtures.send(apache, topic, "old" + i, Map.of("WAIT", "false")));
+            await().until(() -> stored(group.apache, topic).size() == 3);
+            apache.call(new DeleteTopicInBroker(topic));
+        }
+        Fixtures.createTopic(apache, "recreated", QUEUES);
+        Fixtures.createTopic(apache, "refilled", QUEUES);
+        Fixtures.send(apache, "refilled", "new", Map.of("WAIT", "false"));
     }
 
     @Test

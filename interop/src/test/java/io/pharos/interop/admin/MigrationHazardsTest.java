@@ -135,9 +135,10 @@ class MigrationHazardsTest {
     @Test
     void checkListsWhatWouldNotCarryOver() throws IOException {
         start(NameServer.Kind.PHAROS, "mappedFileSizeCommitLog", "65536", "maxMessageSize", "16384");
-        Stream.of("orders", "again").forEach(this::createTopic);
+        Stream.of("orders", "idle").forEach(this::createTopic);
         apache.putGroup(GroupConfig.of("offline"));
         apache.commit("offline", "orders", 0, 0);
+        Fixtures.send(apache, "idle", "only in the first segment", Map.of());
         Fixtures.send(apache, "orders", "timed", Map.of("TIMER_DELAY_SEC", "7200"));
         Fixtures.send(apache, "orders", "delayed", Map.of("DELAY", "8"));
         IntStream.range(0, 1_000).forEach(i -> Fixtures.send(apache, "orders", "m" + i, Map.of()));
@@ -162,17 +163,14 @@ class MigrationHazardsTest {
                 Scope.ALL, "prices", new TopicChange(1, 1, null, null, Map.of("cleanup.policy", "COMPACTION"))));
         MqAdmin tools = group.lab.mqAdmin();
         tools.run(group.nameServer.address(), "updateStaticTopic", "-c", "lab", "-t", "mapped", "-qn", "2");
-        IntStream.range(0, 3).forEach(i -> Fixtures.send(apache, "again", "old" + i, Map.of()));
         group.awaitReady(pharos);
-        tools.mustSucceed(group.nameServer.address(), "deleteTopic", "-c", "lab", "-t", "again");
-        createTopic("again");
 
         assertThat(group.run(CHECK).failed())
                 .containsPattern(
                         "loss: pending messages that are older .*: 1 delayed, \\d+ for offline in orders, 1 timed")
                 .containsPattern("loss: compacted topics.*: prices;")
                 .containsPattern("loss: static topics.*: mapped;")
-                .containsPattern("loss: topics whose queue offsets differ.*: .*again")
+                .containsPattern("loss: topics whose queue offsets differ.*: .*idle")
                 .containsPattern("loss: .*messageDelayLevel is")
                 .containsPattern("loss: .*fileReservedTime is 72 on Apache RocketMQ and 24 on Pharos")
                 .containsPattern("warning: .*autoCreateTopicEnable is false");

@@ -57,7 +57,7 @@ final class DataCheck {
                 "topics whose queue offsets differ on the Pharos broker",
                 Polling.until(
                         apache.client().clock(), INDEX_LAG, () -> retainDiffering(differing), Collection::isEmpty),
-                "start it with an empty directory, or use 'pharos drain' if a topic was deleted and created again");
+                "start it with an empty directory, or use 'pharos drain'");
         if (logStart(pharos.broker()) > logStart(apache)) {
             findMissingMessages(readable);
         }
@@ -114,8 +114,9 @@ final class DataCheck {
         Map<String, List<QueueRange>> after = ranges(apache, names);
         names.removeIf(topic -> IntStream.range(0, queues(topic)).allMatch(queue -> {
             long end = range(copy, topic, queue).max();
-            return range(before, topic, queue).max() <= end
-                    && end <= range(after, topic, queue).max();
+            long masterEnd = range(after, topic, queue).max();
+            // The switch empties a queue that only the copy has, because it belongs to a deleted topic.
+            return masterEnd == 0 || (range(before, topic, queue).max() <= end && end <= masterEnd);
         }));
         return names;
     }

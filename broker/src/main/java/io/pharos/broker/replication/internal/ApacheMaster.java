@@ -11,17 +11,21 @@ import io.pharos.protocol.broker.GetAllGroupConfig;
 import io.pharos.protocol.broker.GetAllTopicConfig;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetTopicStatsInfo;
 import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.broker.TablePage;
 import io.pharos.protocol.broker.TopicStats;
 import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.ha.internal.HaSocket;
 import io.pharos.server.internal.Peers;
+import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.replica.LogBase;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
@@ -29,9 +33,15 @@ import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -44,6 +54,7 @@ public final class ApacheMaster {
     private static final Logger LOG = LoggerFactory.getLogger(ApacheMaster.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long REPORT_BYTES = 1 << 20;
+    private static final int MAX_IN_FLIGHT = 64;
 
     private final String address;
     private final Peers peers;
@@ -202,6 +213,42 @@ public final class ApacheMaster {
         log.flush();
         tables.delays.adopt(delays);
         return 0;
+    }
+
+    /**
+     * Empties the queues that the master lacks. A topic that was deleted and created again has them, unless each has received a new message.
+     */
+    public void clearDeletedQueues() throws IOException {
+        long copied = log.confirmed();
+        long dispatched = copied - Math.max(0, number(runtimeInfo(), "dispatchBehindBytes"));
+        List<QueueKey> queues = log.queues().stream()
+                .filter(queue -> tables.topics.find(queue.topic()) != null && !tables.topics.isSystem(queue.topic()))
+                .toList();
+        Set<QueueKey> missing = new HashSet<>();
+        for (int from = 0; from < queues.size(); from += MAX_IN_FLIGHT) {
+            missing.addAll(missingAmong(queues.subList(from, Math.min(queues.size(), from + MAX_IN_FLIGHT))));
+        }
+        MasterQueues.clear(log, missing, dispatched);
+    }
+
+    /** A queue whose end the master refuses to report, such as that of a static topic, counts as present. */
+    private List<QueueKey> missingAmong(List<QueueKey> queues) throws IOException {
+        List<CompletableFuture<Command>> responses = queues.stream()
+                .map(queue -> peers.call(address, new GetMaxOffset(queue.topic(), queue.queueId(), true), TIMEOUT))
+                .toList();
+        List<QueueKey> missing = new ArrayList<>();
+        try {
+            for (int i = 0; i < queues.size(); i++) {
+                Command response = responses.get(i).join();
+                if (response.code() == ResponseCode.SUCCESS
+                        && GetMaxOffset.Answer.from(response.ext()).offset() == 0) {
+                    missing.add(queues.get(i));
+                }
+            }
+        } catch (CompletionException failure) {
+            throw new IOException(address + " did not respond: " + failure.getCause(), failure);
+        }
+        return missing;
     }
 
     private void copyTables() throws IOException {

@@ -60,6 +60,7 @@ public final class SnapshotExport {
         LogBase base = log.base();
         long offset = state.snapshots().export(directory);
         Files.write(directory.resolve(SnapshotFiles.BASE), new SnapshotFiles.Base(base, log.deletedTopics()).encode());
+        Files.write(directory.resolve(MasterQueues.FILE), MasterQueues.of(log).encode());
         List<FetchSnapshot.Entry> files = new ArrayList<>();
         try (Stream<Path> all = Files.list(directory)) {
             for (Path file : all.toList()) {

@@ -14,10 +14,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces a slave's state with its master's. Used by one thread. */
+/** Replaces a slave's state with its master's. Used by one thread, except for {@link #clearDeletedQueues}. */
 public final class SnapshotImport implements SlaveState {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotImport.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -33,6 +34,12 @@ public final class SnapshotImport implements SlaveState {
     /** Exists while the state may differ from what the log says. */
     private final Path staleMarker;
 
+    /** The {@link MasterQueues} of the last copy, until they are applied. */
+    private final Path keptQueues;
+
+    /** The content of that file; guarded by this. */
+    private @Nullable MasterQueues masterQueues;
+
     private volatile boolean stale;
 
     public SnapshotImport(ReplicaLog log, StateLog state, Peers peers, Path directory) {
@@ -41,6 +48,7 @@ public final class SnapshotImport implements SlaveState {
         this.peers = peers;
         this.directory = directory;
         keptBase = directory.resolveSibling("base");
+        keptQueues = directory.resolveSibling(MasterQueues.FILE);
         staleMarker = directory.resolveSibling("stale");
         stale = Files.exists(staleMarker);
         state.onStale(() -> {
@@ -71,10 +79,41 @@ public final class SnapshotImport implements SlaveState {
         if (log.end() > log.start() && Files.exists(keptBase)) {
             log.skipDeleted(baseIn(keptBase).deletedTopics());
         }
+        loadQueues();
+    }
+
+    private synchronized void loadQueues() throws IOException {
+        masterQueues = Files.exists(keptQueues) ? MasterQueues.decode(Files.readAllBytes(keptQueues)) : null;
+    }
+
+    private synchronized void keepQueues(Path file) throws IOException {
+        if (Files.exists(file)) {
+            Files.move(file, keptQueues, StandardCopyOption.ATOMIC_MOVE);
+            loadQueues();
+        }
+    }
+
+    /** Once the copy has caught up, empties the queues that the master did not have. Thread-safe; blocks. */
+    public synchronized void clearDeletedQueues() {
+        try {
+            if (masterQueues != null && masterQueues.tryApplyTo(log)) {
+                forgetQueues();
+            }
+        } catch (IOException failure) {
+            masterQueues = null;
+            LOG.error("queues of deleted topics may remain; check the disk, then restart the broker", failure);
+        }
+    }
+
+    private synchronized void forgetQueues() throws IOException {
+        masterQueues = null;
+        delete(keptQueues);
     }
 
     /** The broker is a master, so the rest of the copied log never arrives. */
     public void abandon() throws IOException {
+        clearDeletedQueues();
+        forgetQueues();
         delete(keptBase);
     }
 
@@ -120,6 +159,7 @@ public final class SnapshotImport implements SlaveState {
             }
             SnapshotFiles.Base base = baseIn(directory.resolve(SnapshotFiles.BASE));
             Files.move(directory.resolve(SnapshotFiles.BASE), keptBase, StandardCopyOption.ATOMIC_MOVE);
+            keepQueues(directory.resolve(MasterQueues.FILE));
             FileOps.system().syncFolder(keptBase.resolveSibling("."));
             if (log.end() == log.start()) {
                 log.startAt(base.log());

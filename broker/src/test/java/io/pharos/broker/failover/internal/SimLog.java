@@ -2,6 +2,7 @@ package io.pharos.broker.failover.internal;
 
 import io.pharos.base.Scheduler;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.LogBase;
 import io.pharos.store.internal.replica.ReplicaLog;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -288,6 +290,16 @@ final class SimLog implements ReplicaLog {
 
     @Override
     public Map<String, Long> deletedTopics() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Set<QueueKey> queues() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<QueueKey> clearQueues(Set<QueueKey> names, long before) {
         throw new UnsupportedOperationException();
     }
 

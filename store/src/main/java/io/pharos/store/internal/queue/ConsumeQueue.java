@@ -86,7 +86,7 @@ public final class ConsumeQueue {
     }
 
     /** The log offset that the first entry's message has or had; negative without messages. */
-    long firstPhysical() throws IOException {
+    public long firstPhysical() throws IOException {
         return firstAtOrAfter(0, first()).physical;
     }
 

@@ -1,10 +1,13 @@
 package io.pharos.store.internal.replica;
 
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,18 @@ public interface ReplicaLog extends RepairableLog {
 
     /** Durably adopts another replica's {@link #deletedTopics} for the records that are yet to come. */
     void skipDeleted(Map<String, Long> topics) throws IOException;
+
+    /** The queues that have or had messages. Reads every queue. */
+    Set<QueueKey> queues() throws IOException;
+
+    /**
+     * Durably empties those of these queues whose first message is before an offset, so that they start at 0 again. Apache
+     * RocketMQ's log has no record of a topic's deletion, so a copy of it has queues that the original lacks. Unlike a
+     * topic's deletion, this keeps the topic's other queues and its waiting messages.
+     *
+     * @return the queues that were emptied
+     */
+    List<QueueKey> clearQueues(Set<QueueKey> names, long before) throws IOException;
 
     /** Durably removes the records from a record boundary on, with their queue and index entries. Their appends fail. */
     void truncate(long offset) throws IOException;

@@ -144,6 +144,7 @@ public final class MigrationFeature implements Feature {
         if (lag > 0) {
             throw cannotTakeOver(lag + " bytes are left to copy");
         }
+        master.clearDeletedQueues();
         // No record of the log has the tables, so they must be on disk before the role is.
         replication.storage.state().snapshots().write();
         promotion.record("SYNC_MASTER".equals(config.get("brokerRole")));

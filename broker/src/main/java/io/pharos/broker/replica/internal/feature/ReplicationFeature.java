@@ -297,6 +297,7 @@ public final class ReplicationFeature implements Feature {
         loop.every(CLEANUP_PERIOD, handlers::discardSnapshots);
         OffsetForwarder forwarder = new OffsetForwarder(offsets.replicated(), context.peers());
         polling.every(FORWARD_PERIOD, () -> forward(forwarder));
+        polling.every(FORWARD_PERIOD, snapshots::clearDeletedQueues);
         mode.start();
     }
 
