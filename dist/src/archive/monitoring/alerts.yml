@@ -231,7 +231,9 @@ groups:
           runbook: docs/operations/monitoring.md#pharostimerslate
 
       - alert: PharosRequestsDenied
-        expr: rate(pharos_requests_not_allowed_total[2m]) > 0
+        expr: |
+          rate(pharos_requests_not_allowed_total[2m]) > 0
+          or sum without (cause, served) (rate(pharos_access_denials_total{served="false"}[2m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -267,6 +267,19 @@ tests:
               runbook: docs/operations/monitoring.md#pharosrequestsdenied
   - interval: 1m
     input_series:
+      - {series: 'pharos_access_denials_total{job="pharos",instance="a",cause="unauthenticated",served="false"}', values: 0x20 1+1x20}
+      - {series: 'pharos_access_denials_total{job="pharos",instance="b",cause="unauthorized",served="true"}', values: 0+1x40}
+    alert_rule_test:
+      - {alertname: PharosRequestsDenied, eval_time: 20m}
+      - alertname: PharosRequestsDenied
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a keeps denying requests.
+              runbook: docs/operations/monitoring.md#pharosrequestsdenied
+  - interval: 1m
+    input_series:
       - {series: 'pharos_tier_healthy{job="pharos",instance="a"}', values: 1x20 0x20}
     alert_rule_test:
       - {alertname: PharosTierFailing, eval_time: 20m}
