@@ -100,6 +100,20 @@ class AccessTest {
         }
     }
 
+    /** Otherwise two consoles behind tunnels to the same remote port would log each other's user out. */
+    @Test
+    void cookieIsNamedAfterThePortThatTheBrowserCalls() throws Exception {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), URI.create(withLogin.url()).getPort())) {
+            String request = "DELETE /api/session HTTP/1.1\r\nHost: localhost:81\r\nX-Requested-With: test\r\n"
+                    + "Connection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .contains("pharos_session_81=");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "Origin, http://other.example",

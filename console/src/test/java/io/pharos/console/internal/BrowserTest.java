@@ -334,6 +334,14 @@ class BrowserTest {
         submit.click();
         assertThat(dialog).hasCount(0);
         assertThat(page.locator("tbody")).containsText("Pub, Sub");
+        button("Add entry").click();
+        dialog.getByLabel("Resource").fill("Topic:shop-*");
+        field("Actions").fill("Pub, Sub");
+        field("Source addresses").fill("10.0.0.0/8");
+        submit.click();
+        assertThat(dialog).containsText("this would replace");
+        page.keyboard().press("Escape");
+        assertThat(dialog).hasCount(0);
         field("Resource").fill("Topic:shop-orders");
         button("Check").click();
         assertThat(page.locator(".banner.ok")).containsText("Topic:shop-*");

@@ -81,6 +81,13 @@ class UserApiTest {
             root.expect(404, "GET", "/users/nobody", "");
 
             root.expect(200, "POST", "/users/shop/entries", "{'resource':'Topic:Payments','actions':'Sub'}");
+            root.expect(200, "POST", "/users/shop/entries", "{'resource':'Topic:a','actions':'All','deny':true}");
+            String allow = "{'resource':'Topic:a','actions':'Pub','replace':false}";
+            assertThat(root.expect(409, "POST", "/users/shop/entries", allow).toString())
+                    .contains("Deny All on Topic:a");
+            assertThat(root.get("/users/shop").toString()).contains("Deny");
+            root.expect(200, "POST", "/users/shop/entries", allow.replace("false", "true"));
+            root.expect(200, "POST", "/users/shop/entries", allow.replace("Pub", "Sub"));
             root.expect(200, "DELETE", "/topics/Payments", "{}");
             assertThat(root.get("/users/shop").toString()).contains("Cluster:*").doesNotContain("Payments");
         }

@@ -124,7 +124,7 @@ final class UserApi {
     }
 
     private List<Outcome> grant(Input input) {
-        input.allow("resource", "actions", "sourceIps", "deny", "policy", "cluster");
+        input.allow("resource", "actions", "sourceIps", "deny", "policy", "replace", "cluster");
         AclResource resource = resource(input);
         AclEntry.Policy policy = policy(input);
         AclEntry entry = parse(
@@ -135,6 +135,15 @@ final class UserApi {
                         input.list("actions").stream().map(AclAction::parse).collect(Collectors.toSet()),
                         input.list("sourceIps"),
                         !input.flag("deny")));
+        if (input.has("replace") && !input.flag("replace")) {
+            List<AclEntry> replaced = writer.replacedBy(scope(input), input.path("user"), List.of(entry));
+            if (!replaced.isEmpty()) {
+                throw new ApiException(
+                        409,
+                        "replace",
+                        "this would replace " + replaced + ", because a user has one entry for a resource");
+            }
+        }
         return writer.put(scope(input), input.path("user"), List.of(entry));
     }
 

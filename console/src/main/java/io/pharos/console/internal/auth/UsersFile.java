@@ -9,6 +9,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,13 +63,30 @@ public final class UsersFile {
         parse(file, lines);
         lines.removeIf(line -> line.split(":", 2)[0].strip().equals(name));
         lines.add(name + ":" + role + ":" + PasswordHash.of(password).format());
+        Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         // Only its owner can read a temporary file.
-        Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
+        Path directory = Files.createDirectories(target.getParent());
         Path temporary = Files.createTempFile(directory, "users", ".tmp");
         try {
-            Files.move(Files.write(temporary, lines), file, StandardCopyOption.ATOMIC_MOVE);
+            Files.write(temporary, lines);
+            copyAccess(target, temporary);
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(temporary);
+        }
+    }
+
+    /** A console that runs as another user than the caller must still be able to read the file. */
+    private static void copyAccess(Path from, Path to) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class);
+        if (view != null && Files.exists(from)) {
+            PosixFileAttributes before = Files.readAttributes(from, PosixFileAttributes.class);
+            // Only a member can give a file to a group, so that is not tried for a group without access.
+            if (before.permissions().contains(PosixFilePermission.GROUP_READ)) {
+                view.setGroup(before.group());
+            }
+            view.setPermissions(before.permissions());
+            view.setOwner(before.owner());
         }
     }
 

@@ -20,9 +20,9 @@ public final class SessionApi {
         this.sessions = sessions;
     }
 
-    /** Browsers share cookies between the ports of a host. */
+    /** Browsers share cookies between the ports of a host. The port is the one that the browser calls, such as that of a tunnel. */
     static String cookieName(Context context) {
-        return "pharos_session_" + context.req().getLocalPort();
+        return "pharos_session_" + context.req().getServerPort();
     }
 
     public void register(Routes routes) {

@@ -130,8 +130,7 @@ export const chinese = {
     "The second tier has a problem": "二级存储出现问题",
     "The user * is the default for each user.": "用户 * 表示每个用户的默认配额。",
     "The user's secret and rights are deleted.": "该用户的密钥和权限将被删除。",
-    "This replaces an entry for the same resource with another decision or other addresses.":
-        "同一资源上决策或地址不同的已有规则将被替换。",
+    "Replace a conflicting entry": "替换冲突的已有规则",
     "This user differs between broker groups": "该用户在各 Broker 组上不一致",
     Unacknowledged: "未确认",
     Unlimited: "不限",

@@ -7,6 +7,7 @@ import io.pharos.console.internal.auth.Sessions.User;
 import io.pharos.testkit.ManualClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,17 @@ class SessionsTest {
         UsersFile.put(file, "ann", Role.VIEWER, "another password");
         assertThat(sessions.user(token)).isEmpty();
         assertThat(Files.readAllLines(file)).hasSize(1);
+    }
+
+    @Test
+    void addingAUserKeepsTheFilesPermissionsAndLink() throws Exception {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+
+        UsersFile.put(Files.createSymbolicLink(file.resolveSibling("link"), file), "bob", Role.VIEWER, "password");
+
+        assertThat(Files.readString(file)).contains("bob:");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-r-----");
     }
 
     @Test

@@ -114,13 +114,13 @@ export const grantAction = (name) =>
         {
             label: t("Add entry"),
             style: "small",
-            send: (values) => change("POST", path`/users/${name}/entries`, values),
+            send: (values) => change("POST", path`/users/${name}/entries`, { replace: false, ...values }),
         },
         resourceField(),
         field({ name: "actions", label: t("Actions"), hint: "Pub, Sub, Create, Update, Delete, Get, List, All" }),
         field({ name: "sourceIps", label: t("Source addresses"), hint: t("Optional. For example: {0}", "10.0.0.0/8") }),
         field({ name: "deny", label: t("Deny instead of allow"), type: "checkbox" }),
-        el("p.hint", t("This replaces an entry for the same resource with another decision or other addresses.")),
+        field({ name: "replace", label: t("Replace a conflicting entry"), type: "checkbox" }),
     );
 
 /**
