@@ -24,6 +24,7 @@ import io.pharos.nameserver.route.WarmCopy;
 import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
+import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingServer;
@@ -148,12 +149,14 @@ public final class NameServer implements AutoCloseable {
         startTasks(settings, snapshotsEnabled, clock);
     }
 
-    /** Applies changes of the settings and of the order configuration to the routes. */
+    /** Applies changes of the settings and of the KV entries to the routes. */
     private void follow(ConfigStore<LiveSettings> settings) {
         settings.onChange(this::configure);
         kv.onChange(namespace -> {
             if (namespace.equals(KvStore.ORDER_TOPICS)) {
                 configure(settings.live());
+            } else if (namespace.equals(PutKvConfig.REMOVED_NAMESPACE)) {
+                routes.setRemoved(!kv.namespace(namespace).orElse(Map.of()).isEmpty());
             }
         });
     }

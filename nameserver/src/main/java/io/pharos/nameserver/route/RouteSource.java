@@ -17,4 +17,9 @@ public interface RouteSource {
 
     /** Whether queries for a topic are served. Responses may be withheld just after startup. */
     boolean isReady(String topic);
+
+    /** Whether the name server was removed from its cluster. Its routes are then incomplete, and no client may get them. */
+    default boolean isRemoved() {
+        return false;
+    }
 }

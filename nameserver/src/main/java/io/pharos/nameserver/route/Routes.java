@@ -44,6 +44,8 @@ public final class Routes implements RouteSource {
     private final long startedNanos;
     private volatile RouteSettings settings;
     private volatile boolean restoredFromSnapshot;
+
+    private volatile boolean removed;
     private volatile QueueCounts queueCounts = new QueueCounts(-1, 0, 0);
 
     /**
@@ -227,6 +229,11 @@ public final class Routes implements RouteSource {
      */
     public Reply route(RouteQuery query, @Nullable String knownRevision) {
         Topic topic = table.view().current(query.topic());
+        if (removed) {
+            return Reply.failed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this name server was removed from its cluster; use another one, or run 'pharos nameserver add'");
+        }
         return isReady(topic)
                 ? responses.respond(topic, query, knownRevision)
                 : Reply.failed(ResponseCode.SYSTEM_ERROR, "name server not ready");
@@ -255,7 +262,17 @@ public final class Routes implements RouteSource {
 
     @Override
     public boolean isReady(String topic) {
-        return isReady(table.view().current(topic));
+        return !removed && isReady(table.view().current(topic));
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return removed;
+    }
+
+    /** Stops or resumes route queries and watches; see {@link #isRemoved()}. */
+    public void setRemoved(boolean value) {
+        removed = value;
     }
 
     /** The remaining time for which route queries are rejected, except for restored topics; zero after that. */

@@ -259,7 +259,12 @@ public final class RouteWatch implements ConnectionListener {
                 touched.add(subscription.watcher());
             }
         }
-        touched.forEach(Watcher::push);
+        if (source.isRemoved()) {
+            // The clients keep their complete routes, and move to another name server.
+            watchers.values().forEach(watcher -> watcher.connection().close());
+        } else {
+            touched.forEach(Watcher::push);
+        }
     }
 
     private void check(String topic) {

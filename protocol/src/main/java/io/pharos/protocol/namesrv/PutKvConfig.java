@@ -18,6 +18,9 @@ import io.pharos.protocol.frame.RequestSpec;
 public record PutKvConfig(String namespace, String key, String value) implements Request {
     public static final RequestSpec<PutKvConfig> SPEC = new RequestSpec<>(100, "PUT_KV_CONFIG", PutKvConfig::decode);
 
+    /** Pharos only: a new entry in this namespace stops route queries, until the entry is deleted or the name server restarts. */
+    public static final String REMOVED_NAMESPACE = "PHAROS_REMOVED";
+
     private static PutKvConfig decode(Command command) {
         FieldReader fields = new FieldReader("PUT_KV_CONFIG", command.ext());
         return new PutKvConfig(fields.text("namespace"), fields.text("key"), fields.presentText("value"));

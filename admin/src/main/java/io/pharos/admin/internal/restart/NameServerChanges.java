@@ -8,6 +8,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.DeleteKvConfig;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 public record NameServerChanges(AdminClient client, Waiter waiter) {
     private static final String BROKER_KEY = "namesrvAddr";
     private static final String PEERS_KEY = "peers";
+    private static final String REMOVED_KEY = "since";
 
     /** The key-value store cannot list its namespaces. These are the ones that Pharos uses. */
     private static final List<String> NAMESPACES =
@@ -63,6 +65,7 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
                     ? Optional.empty()
                     : Refusal.forNow("the brokers " + missing + " have not registered with " + address);
         });
+        client.call(address, new DeleteKvConfig(PutKvConfig.REMOVED_NAMESPACE, REMOVED_KEY));
         waiter.report("added name server " + address);
         return next;
     }
@@ -91,7 +94,8 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
     public List<String> remove(String address) {
         Addresses.check(address);
         ClusterView cluster = ClusterView.read(client);
-        List<String> next = registered(cluster).stream()
+        List<String> current = registered(cluster);
+        List<String> next = current.stream()
                 .filter(other -> !Addresses.same(other, address))
                 .toList();
         long responding = next.stream()
@@ -102,9 +106,27 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
                     + " name servers would respond; start or add another one first");
         }
         setPeers(next);
+        if (next.size() < current.size()) {
+            stopRouteQueries(address);
+        }
         setOnBrokers(cluster, next);
         waiter.report("removed name server " + address);
         return next;
+    }
+
+    /** The brokers leave one by one. A client would keep the last route that it gets, which may have only a slave. */
+    private void stopRouteQueries(String address) {
+        try {
+            client.call(
+                    address,
+                    new PutKvConfig(
+                            PutKvConfig.REMOVED_NAMESPACE,
+                            REMOVED_KEY,
+                            Long.toString(client.clock().wallMillis())));
+        } catch (AdminException failure) {
+            waiter.report("warning: stop " + address
+                    + " now if it still runs, because its clients get incomplete routes: " + failure.getMessage());
+        }
     }
 
     /** The name servers of the brokers. The caller's own list may be outdated. */
@@ -133,7 +155,14 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
     }
 
     private void setOnBrokers(ClusterView cluster, List<String> nameServers) {
-        List<String> running = running(cluster);
+        // A standby is in no route, but needs the list when its region takes over.
+        Stream<String> standbys = cluster.servers().stream()
+                .filter(server -> cluster.standby(server)
+                        .filter(standby -> standby.role() != null)
+                        .isPresent())
+                .map(Server::address);
+        List<String> running =
+                Stream.concat(running(cluster).stream(), standbys).distinct().toList();
         String list = String.join(";", nameServers);
         running.forEach(broker -> ClusterView.process(client, broker).updateConfig(Map.of(BROKER_KEY, list)));
         cluster.servers().stream()
