@@ -65,8 +65,20 @@ class FaultyClusterTest {
         await().untilAsserted(() -> assertThat(cluster.fails("doctor")).contains("[group_down] broker-b"));
         assertThat(cluster.expect(0, "restart --dry-run").err()).contains("broker-b would not be restarted");
         for (String command : List.of(
-                "topic create orders", "group list", "message trace orders --key k", "topic delete orders -y")) {
-            assertThat(cluster.run(command).err()).as(command).contains("this command misses broker-b");
+                "topic create orders",
+                "group list",
+                "topic describe orders",
+                "topic describe absent",
+                "topic list",
+                "user list",
+                "user update nobody --disable",
+                "quota list",
+                "storage status",
+                "transaction list",
+                "config get brokerName",
+                "message trace orders --key k",
+                "topic delete orders -y")) {
+            assertThat(cluster.run(command).err()).as(command).containsOnlyOnce("this command misses broker-b");
         }
         assertThat(cluster.run("topic create orders -b broker-a").err()).isEmpty();
         assertThat(cluster.fails("export")).contains("broker-b has no registered replica");

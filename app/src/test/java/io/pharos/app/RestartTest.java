@@ -1,13 +1,22 @@
 package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.restart.RestartStatus;
 import io.pharos.admin.internal.restart.RollingRestart;
 import io.pharos.admin.internal.restart.RollingRestart.Options;
 import io.pharos.admin.internal.restart.RollingRestart.Resume;
+import io.pharos.client.PharosClient;
+import io.pharos.client.message.Message;
+import io.pharos.client.producer.Producer;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.CommandHook;
 import java.io.IOException;
@@ -79,6 +88,8 @@ class RestartTest {
                 .untilAsserted(() -> assertThat(rig.run(restart + " --dry-run"))
                         .containsSubsequence("nameserver", "slave", "slave", "master"));
         assertThat(RestartStatus.read(rig.admin())).isEmpty();
+        assertThat(rig.run("doctor")).contains("[not_checked]", "--credentials").doesNotContain("[replication]");
+        assertThat(rig.run("cluster")).contains("code 16").doesNotContain("DOWN", "does not respond", "manual");
 
         assertThat(run(restart, (role, address) -> {
                     assertThat(RestartStatus.read(rig.admin()).orElseThrow().state())
@@ -210,6 +221,7 @@ class RestartTest {
 
         rig.awaitOutput("doctor", "[group_down] lost", address(2) + " is not running", "replica remove lost --all");
         rig.awaitOutput("restart --dry-run", "lost would not be restarted", "nothing was restarted");
+        rig.awaitOutput("user list", "this command misses lost");
         rig.stop(1);
         rig.awaitOutput("doctor", "[group_down] b:", "[group_down] lost");
 
@@ -263,6 +275,55 @@ class RestartTest {
                 .untilAsserted(() -> assertThat(rig.run("cluster" + there))
                         .contains(address(3), address(4))
                         .doesNotContain(address(1), rig.controller(1)));
+    }
+
+    @Test
+    void removedNameServerServesNoIncompleteRoute() throws Exception {
+        rig = new ReplicaRig(directory, 3);
+        rig.startGroup(2);
+        rig.awaitOutput("topic create orders", " ok ");
+        String removed = rig.nameServer(1);
+        GetRouteInfo query = new GetRouteInfo("orders", true, false, null);
+        await().ignoreExceptions()
+                .until(() -> !new Discovery(rig.admin())
+                        .writableBrokers(removed, "orders")
+                        .isEmpty());
+        try (PharosClient client = PharosClient.connect(removed)) {
+            Producer producer = client.producer().start();
+            assertThat(producer.send(Message.of("orders", "before"))).isNotNull();
+
+            assertThat(rig.run("nameserver remove " + removed)).contains("removed name server");
+            await().until(() -> rig.admin()
+                    .read(removed, new GetBrokerClusterInfo(), ClusterInfo::decode)
+                    .brokers()
+                    .isEmpty());
+
+            assertThatThrownBy(() -> rig.admin().call(removed, query)).hasMessageContaining("was removed");
+            assertThat(producer.send(Message.of("orders", "after"))).isNotNull();
+        }
+        assertThat(rig.run("nameserver add " + removed)).contains("added name server");
+        assertThat(rig.admin().call(removed, query).code()).isZero();
+    }
+
+    @Test
+    void nameServerChangesAndDoctorReachTheStandbys() throws Exception {
+        rig = new ReplicaRig(directory.resolve("new"), 1);
+        try (RegionRig regions = new RegionRig(directory)) {
+            regions.startAll();
+
+            assertThat(regions.ok("nameserver add " + rig.nameServer(1))).doesNotContain("is down");
+
+            assertThat(regions.west.broker(1).config().values().get("namesrvAddr"))
+                    .contains(rig.nameServer(1));
+
+            BrokerClient standby = regions.west.broker(1);
+            standby.updateConfig(Map.of("diskMaxUsedSpaceRatio", "10"));
+            // No lower limit is allowed, so an almost empty disk cannot show it.
+            if (standby.runtime().diskPercent() > 12) {
+                assertThat(regions.expect(1, "doctor"))
+                        .contains("[disk] broker-a at " + standby.ref().address());
+            }
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.extension.ListFences;
 import io.pharos.protocol.frame.Command;
@@ -77,7 +78,10 @@ public final class ClusterAdmin {
         Set<String> unresponsive = new HashSet<>();
         for (BrokerClient broker : brokers) {
             BrokerRef ref = broker.ref();
-            if (ref.master() != null && !stats.value().containsKey(broker)) {
+            boolean denied = stats.failures().stream()
+                    .anyMatch(failure ->
+                            failure.target().equals(ref.name()) && AdminException.isDenial(failure.detail()));
+            if (ref.master() != null && !stats.value().containsKey(broker) && !denied) {
                 unresponsive.add(ref.master());
             }
             boolean fenced = fences.value().stream().anyMatch(fence -> fence.isOn(ref.name(), null));

@@ -134,6 +134,18 @@ public final class ControllerAdmin {
                         .toList();
     }
 
+    /** The address of the controller in a running name server. */
+    public Optional<String> hostedBy(String nameServer) {
+        KeyValues config = new ConfigAdmin(client).nameServerConfig(nameServer);
+        String prefix = config.values().get("controllerDLegerSelfId") + "-";
+        return !config.isTrue("enableControllerInNamesrv")
+                ? Optional.empty()
+                : addresses(config.values().getOrDefault("controllerDLegerPeers", "")).stream()
+                        .filter(peer -> peer.startsWith(prefix))
+                        .map(peer -> peer.substring(prefix.length()))
+                        .findFirst();
+    }
+
     /** The controllers that a group's replicas are configured with, or the name servers' if none is registered. */
     public List<String> controllersOf(String broker) {
         BrokerRef ref;

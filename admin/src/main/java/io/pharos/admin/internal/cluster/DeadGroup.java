@@ -6,6 +6,8 @@ import io.pharos.protocol.route.ClusterInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -53,7 +55,11 @@ public record DeadGroup(String cluster, String name, String detail, boolean cont
             String replicas = group.replicas().stream()
                     .map(replica -> replica.address() + " is " + replica.problem())
                     .collect(Collectors.joining(", "));
-            dead.put(group.name(), new DeadGroup("", group.name(), replicas, true, isDrained(group.name(), fences)));
+            RouteExplanation.Left left = departed.get(group.name());
+            String cluster = left == null ? "" : left.cluster();
+            dead.put(
+                    group.name(),
+                    new DeadGroup(cluster, group.name(), replicas, true, isDrained(group.name(), fences)));
         }
         return List.copyOf(dead.values());
     }
@@ -66,6 +72,29 @@ public record DeadGroup(String cluster, String name, String detail, boolean cont
                         .filter(dead ->
                                 !dead.drained && (scope.cluster() == null || dead.cluster.equals(scope.cluster())))
                         .toList();
+    }
+
+    /**
+     * Like {@link #missedBy}, with the groups that only a controller remembers, such as after a restart of all name servers.
+     * Their cluster is unknown and they may be long retired, so they justify a warning but no failure.
+     */
+    public static List<DeadGroup> possiblyMissedBy(AdminClient client, Scope scope) {
+        if (!scope.brokers().isEmpty()) {
+            return List.of();
+        }
+        Map<String, ClusterInfo> views = new Discovery(client).views().value();
+        Set<String> registered = views.values().stream()
+                .flatMap(view -> view.brokers().keySet().stream())
+                .collect(Collectors.toSet());
+        ControllerAdmin admin = new ControllerAdmin(client);
+        // The controller of an unresponsive name server would cost another timeout.
+        List<String> controllers = client.gather(views.keySet(), admin::hostedBy).value().values().stream()
+                .flatMap(Optional::stream)
+                .toList();
+        return find(client, views, ReplicaGroups.unregistered(admin, admin.voters(controllers), registered)).stream()
+                .filter(dead -> !dead.drained
+                        && (scope.cluster() == null || dead.cluster.isEmpty() || dead.cluster.equals(scope.cluster())))
+                .toList();
     }
 
     private static boolean isDrained(String group, List<FenceAdmin.Fence> fences) {

@@ -112,6 +112,11 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                 @Nullable String problem) {
             this(id, role, address, up, inSync, lagBytes, problem, null);
         }
+
+        /** Whether it runs, but does not show its state to this caller. */
+        public boolean deniesCaller() {
+            return !up && AdminException.isDenial(problem);
+        }
     }
 
     /** A registered process. Its values are empty if it did not respond. */
@@ -180,8 +185,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
     }
 
     /** The groups that a controller knows, and no name server does. */
-    private static List<Group> unregistered(
-            ControllerAdmin admin, List<ControllerAdmin.Voter> voters, Set<String> registered) {
+    static List<Group> unregistered(ControllerAdmin admin, List<ControllerAdmin.Voter> voters, Set<String> registered) {
         List<String> controllers =
                 voters.stream().map(ControllerAdmin.Voter::address).toList();
         try {

@@ -90,7 +90,18 @@ public final class Doctor {
                         failure.target(),
                         failure.detail(),
                         "fix the cause and run 'pharos doctor' again")));
-        return findings.stream().distinct().toList();
+        return findings.stream().map(Doctor::explainDenial).distinct().toList();
+    }
+
+    /** A server that denies the caller is running, so the remedies for a dead one would do harm. */
+    private static Finding explainDenial(Finding finding) {
+        return !AdminException.isDenial(finding.problem())
+                ? finding
+                : new Finding(
+                        Check.NOT_CHECKED,
+                        finding.subject(),
+                        finding.problem(),
+                        "the server is running; give --credentials of a user with Get,List on *, and use a host of its allow lists");
     }
 
     private List<Finding> examineBroker(
@@ -104,11 +115,8 @@ public final class Doctor {
                     "advertises " + master + ", which other hosts cannot reach",
                     "set brokerIP1 to an address that clients can reach"));
         }
-        Partial<Map<String, List<Finding>>> slaves = client.gather(broker.ref().slaves(), address -> {
-            BrokerClient slave =
-                    new BrokerClient(client, new BrokerRef(broker.ref().cluster(), broker.name(), address, List.of()));
-            return store(broker.name() + " at " + address, slave.runtime(), slave.config());
-        });
+        Partial<Map<String, List<Finding>>> slaves =
+                client.gather(broker.ref().slaves(), address -> storeOfReplica(client, broker.name(), address));
         slaves.value().values().forEach(findings::addAll);
         slaves.failures().forEach(failure -> findings.add(unreachable(broker, failure.detail())));
         if (master == null) {
@@ -146,6 +154,11 @@ public final class Doctor {
         return discovery.nameServersStopping(broker).stream()
                 .findFirst()
                 .map(address -> "is not writable in the routes of " + address);
+    }
+
+    static List<Finding> storeOfReplica(AdminClient client, String group, String address) {
+        BrokerClient replica = new BrokerClient(client, new BrokerRef("", group, address, List.of()));
+        return store(group + " at " + address, replica.runtime(), replica.config());
     }
 
     /** Checks the local store of one broker process. */

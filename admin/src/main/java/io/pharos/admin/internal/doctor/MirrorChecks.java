@@ -13,6 +13,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +31,25 @@ final class MirrorChecks {
             mirror.regions().stream().filter(region -> !mirror.isActive(region)).forEach(region -> {
                 findings.addAll(controllers(client, mirror, region));
                 findings.addAll(settings(client, mirror, region));
+                findings.addAll(stores(client, mirror, region));
             });
         }
         return findings;
+    }
+
+    /** Standbys are in no route, so the check of the registered brokers misses them. */
+    private static List<Finding> stores(AdminClient client, Mirror mirror, String region) {
+        List<String> standbys = mirror.statuses().entrySet().stream()
+                .filter(entry -> entry.getValue().report().region().equals(region))
+                .map(Map.Entry::getKey)
+                .toList();
+        return client
+                .gather(standbys, address -> Doctor.storeOfReplica(client, mirror.name(), address))
+                .value()
+                .values()
+                .stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<Finding> settings(AdminClient client, Mirror mirror, String region) {

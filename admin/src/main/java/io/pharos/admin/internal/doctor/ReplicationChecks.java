@@ -55,11 +55,13 @@ final class ReplicationChecks {
             if (!group.hasRegisteredReplica()) {
                 continue;
             }
-            leader(group, cluster.controllers()).ifPresent(findings::add);
+            Optional<Finding> noLeader = leader(group, cluster.controllers());
+            noLeader.ifPresent(findings::add);
+            findings.addAll(missingMembers(group));
             if (group.hasMaster()) {
                 syncStateSet(group).ifPresent(findings::add);
             } else {
-                findings.add(noMaster(group));
+                findings.add(noMaster(group, noLeader.isEmpty()));
             }
             for (ReplicaGroups.Replica replica : group.replicas()) {
                 tooOld(group, replica).ifPresent(findings::add);
@@ -90,7 +92,26 @@ final class ReplicationChecks {
         return "a migration is unfinished; run 'pharos migrate " + broker + "' again, or with --abort";
     }
 
-    private static Finding noMaster(ReplicaGroups.Group group) {
+    /** Without a controller leader, only the sync state set shows a replica that is down. */
+    private static List<Finding> missingMembers(ReplicaGroups.Group group) {
+        List<Long> members = group.syncStateSet();
+        List<Long> listed =
+                group.replicas().stream().map(ReplicaGroups.Replica::id).toList();
+        // A master that does not respond is listed as 0, so its id is unknown.
+        if (members == null || listed.contains(0L)) {
+            return List.of();
+        }
+        return members.stream()
+                .filter(id -> !listed.contains(id))
+                .map(id -> new Finding(
+                        Check.REPLICATION,
+                        group.name() + "/" + id,
+                        "is in the sync state set but not registered; if it is down, no send can be confirmed",
+                        "start it, or start a majority of the controllers, so that the group can go on without it"))
+                .toList();
+    }
+
+    private static Finding noMaster(ReplicaGroups.Group group, boolean hasLeader) {
         String fixedRoles = group.replicas().stream().anyMatch(replica -> replica.id() == ApacheFence.RETIRED_ID)
                 ? "if the Pharos master is down, start it; otherwise " + finishMigration(group.name())
                 : "start the master, or restart a slave with brokerId=0 and a master's brokerRole";
@@ -100,6 +121,9 @@ final class ReplicationChecks {
                 ? "free or repair the disks of its sync state set, and start the members that are down; a replica whose disk rejects sends is not elected"
                 : "start the members of its sync state set; if they are lost, run 'pharos broker elect " + group.name()
                         + " --force', which picks the best log and shows what would be lost";
+        if (!hasLeader) {
+            controlled = "start a majority of the controllers, which then elect one";
+        }
         return new Finding(
                 Check.NO_MASTER,
                 group.name(),
@@ -110,7 +134,7 @@ final class ReplicationChecks {
     private static Optional<Finding> syncStateSet(ReplicaGroups.Group group) {
         Long minimum = group.minInSyncReplicas();
         long live = group.replicas().stream()
-                .filter(replica -> replica.up() && Boolean.TRUE.equals(replica.inSync()))
+                .filter(replica -> (replica.up() || replica.deniesCaller()) && Boolean.TRUE.equals(replica.inSync()))
                 .count();
         if (minimum == null || live > minimum) {
             return Optional.empty();

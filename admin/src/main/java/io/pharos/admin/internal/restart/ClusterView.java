@@ -2,7 +2,6 @@ package io.pharos.admin.internal.restart;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.Discovery;
@@ -192,14 +191,7 @@ record ClusterView(
 
     /** The address of the controller in a running name server. */
     static Optional<String> controllerOf(AdminClient client, String nameServer) {
-        KeyValues config = new ConfigAdmin(client).nameServerConfig(nameServer);
-        String prefix = config.values().get("controllerDLegerSelfId") + "-";
-        return !config.isTrue("enableControllerInNamesrv")
-                ? Optional.empty()
-                : ControllerAdmin.addresses(config.values().getOrDefault("controllerDLegerPeers", "")).stream()
-                        .filter(peer -> peer.startsWith(prefix))
-                        .map(peer -> peer.substring(prefix.length()))
-                        .findFirst();
+        return new ControllerAdmin(client).hostedBy(nameServer);
     }
 
     /** The brokers that a name server lists. */

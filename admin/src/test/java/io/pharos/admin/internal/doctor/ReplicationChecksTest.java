@@ -72,6 +72,18 @@ class ReplicationChecksTest {
     }
 
     @Test
+    void deadMemberIsNamedWithoutAControllerLeader() {
+        Voter alone = new Voter("c:1", ControllerAdmin.Role.NO_LEADER, null);
+        assertThat(findings(alone, 1, MASTER))
+                .anyMatch(text -> text.startsWith("REPLICATION b/2: is in the sync state set"));
+
+        Group group = new Group("c", "b", List.of("c:1"), 1L, List.of(1L, 2L), 1L, List.of(slave(0, null)));
+        assertThat(ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of(alone))))
+                .hasSize(3)
+                .allMatch(finding -> finding.remedy().contains("majority of the controllers"));
+    }
+
+    @Test
     void voterProblemAndMissingLeaderAreBothReported() {
         Voter stray = new Voter("c:1", ControllerAdmin.Role.NO_LEADER, "the peer lists disagree");
         assertThat(findings(stray, 1, MASTER, slave(0, null)))

@@ -106,7 +106,9 @@ public final class ClusterCommand extends ClientCommand {
                 replicas.row(
                         group.name(),
                         replica.id(),
-                        replica.up() ? replica.role().name().toLowerCase(Locale.ROOT) : "DOWN",
+                        replica.up() || replica.deniesCaller()
+                                ? replica.role().name().toLowerCase(Locale.ROOT)
+                                : "DOWN",
                         replica.address(),
                         replica.inSync(),
                         replica.lagBytes(),
@@ -114,15 +116,11 @@ public final class ClusterCommand extends ClientCommand {
                         log == null ? null : log.start(),
                         log == null ? null : log.end(),
                         describe(replica.build()),
-                        replica.problem() == null
-                                ? replica.storeProblem()
-                                : replica.problem() == null && log != null && log.corruptAt() != null
-                                        ? "corrupt at offset " + log.corruptAt()
-                                        : replica.problem());
+                        problemOf(replica));
             }
             summary.row(
                     group.name(),
-                    group.controllers().isEmpty() ? "manual" : "automatic",
+                    failoverOf(group),
                     master,
                     group.epoch(),
                     group.syncStateSet(),
@@ -133,6 +131,22 @@ public final class ClusterCommand extends ClientCommand {
         output().table(summary);
         output().line("");
         output().table(replicas);
+    }
+
+    static @Nullable String problemOf(ReplicaGroups.Replica replica) {
+        LogSummary log = replica.log();
+        String problem = replica.problem() == null ? replica.storeProblem() : replica.problem();
+        return problem == null && log != null && log.corruptAt() != null
+                ? "corrupt at offset " + log.corruptAt()
+                : problem;
+    }
+
+    /** Null if no replica could say whether it has a controller. */
+    private static @Nullable String failoverOf(ReplicaGroups.Group group) {
+        if (!group.controllers().isEmpty()) {
+            return "automatic";
+        }
+        return group.replicas().stream().anyMatch(ReplicaGroups.Replica::up) ? "manual" : null;
     }
 
     private void printControllers(List<ControllerAdmin.Voter> voters) {

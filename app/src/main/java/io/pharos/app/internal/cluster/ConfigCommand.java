@@ -52,6 +52,9 @@ public final class ConfigCommand extends CommandGroup {
         @Override
         protected int run() {
             ConfigAdmin configs = new ConfigAdmin(admin());
+            if (servers.nameServers) {
+                ignoreDeadGroups();
+            }
             return output().report(
                             "servers",
                             servers.areNameServers()
@@ -85,6 +88,8 @@ public final class ConfigCommand extends CommandGroup {
                     nameServers ? configs.ofNameServers(changes.keySet()) : configs.ofBrokers(scope, changes.keySet());
             if (!nameServers) {
                 warnOfDeadGroups(scope);
+            } else {
+                ignoreDeadGroups();
             }
             confirm("set " + changes + " on "
                     + current.value().stream().map(KeyValues::server).toList());

@@ -51,7 +51,7 @@ final class Snapshots {
         deadGroups = new Snapshot<>(
                 client.clock(),
                 MAX_AGE,
-                () -> DeadGroup.missedBy(client, Scope.ALL).stream()
+                () -> DeadGroup.possiblyMissedBy(client, Scope.ALL).stream()
                         .map(dead -> new Outcome(
                                 dead.name(), false, dead.name() + " " + dead.problem() + "; changes do not reach it"))
                         .toList());
