@@ -4,7 +4,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.server.internal.Peers;
-import io.pharos.store.internal.replica.CorruptRecordException;
+import io.pharos.store.internal.log.CorruptRecordException;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

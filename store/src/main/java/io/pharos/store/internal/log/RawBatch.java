@@ -2,7 +2,6 @@ package io.pharos.store.internal.log;
 
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
-import io.pharos.store.internal.replica.CorruptRecordException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.pharos.store.internal.replica;
 
+import io.pharos.store.internal.log.CorruptRecordException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,4 +1,4 @@
-package io.pharos.store.internal.replica;
+package io.pharos.store.internal.log;
 
 import java.io.IOException;
 
