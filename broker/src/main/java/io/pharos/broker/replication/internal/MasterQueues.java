@@ -23,6 +23,8 @@ record MasterQueues(long record, long checksum, Set<QueueKey> queues) {
     /** Its name in a snapshot. An older master sends none, and an older slave ignores it. */
     static final String FILE = "master-queues";
 
+    static final MasterQueues UNKNOWN = new MasterQueues(-1, 0, Set.of());
+
     private static final Logger LOG = LoggerFactory.getLogger(MasterQueues.class);
 
     /** Covers the size, the body's checksum, the offsets and the time of birth. No record is shorter. */
@@ -31,7 +33,7 @@ record MasterQueues(long record, long checksum, Set<QueueKey> queues) {
     static MasterQueues of(ReplicaLog log) throws IOException {
         long record = log.lastRecord();
         if (record < log.start()) {
-            return new MasterQueues(-1, 0, Set.of());
+            return UNKNOWN;
         }
         if (record >= log.stored()) {
             log.flush();
@@ -42,8 +44,12 @@ record MasterQueues(long record, long checksum, Set<QueueKey> queues) {
     private static long checksumAt(ReplicaLog log, long record) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         log.read(record, header);
+        return checksumOf(header.flip());
+    }
+
+    private static long checksumOf(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(header.flip());
+        crc.update(bytes);
         return crc.getValue();
     }
 
@@ -71,8 +77,13 @@ record MasterQueues(long record, long checksum, Set<QueueKey> queues) {
         }
     }
 
+    /** Ends with a checksum, because one wrong byte in a name would empty a queue that is in use. */
     byte[] encode() {
-        return Wire.encode(this, MasterQueues::write);
+        byte[] content = Wire.encode(this, MasterQueues::write);
+        return ByteBuffer.allocate(content.length + Long.BYTES)
+                .put(content)
+                .putLong(checksumOf(ByteBuffer.wrap(content)))
+                .array();
     }
 
     private void write(DataOutput out) throws IOException {
@@ -84,10 +95,19 @@ record MasterQueues(long record, long checksum, Set<QueueKey> queues) {
         });
     }
 
+    /** A corrupt file gives a list that empties nothing. */
     static MasterQueues decode(byte[] bytes) {
+        int length = bytes.length - Long.BYTES;
+        if (length < 0
+                || checksumOf(ByteBuffer.wrap(bytes, 0, length))
+                        != ByteBuffer.wrap(bytes).getLong(length)) {
+            LOG.error(
+                    "queue list is corrupt, so queues of deleted topics may remain; start this slave with an empty directory");
+            return UNKNOWN;
+        }
         return Wire.decode(
                 "the master's queues",
-                ByteBuffer.wrap(bytes),
+                ByteBuffer.wrap(bytes, 0, length),
                 in -> new MasterQueues(
                         in.readLong(),
                         in.readLong(),
