@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BatchTopicsTest {
-    private static final String BATCHED = "queue.type=BatchCQ";
+    static final String BATCHED = "queue.type=BatchCQ";
     private static final int PACKED_LZ4 = InnerBatch.FLAGS | BodyCodec.LZ4;
 
     @TempDir
@@ -72,7 +72,7 @@ class BatchTopicsTest {
         assertThat(response.code()).isEqualTo(code);
     }
 
-    private static CreateTopic topic(String name, String... attributes) {
+    static CreateTopic topic(String name, String... attributes) {
         Map<String, String> changes = new HashMap<>();
         Stream.of(attributes)
                 .map(pair -> pair.split("=", -1))
@@ -115,7 +115,7 @@ class BatchTopicsTest {
                 body);
     }
 
-    private static SendMessage packed(String topic, int from, int to) {
+    static SendMessage packed(String topic, int from, int to) {
         ByteBuffer batch = batch(from, to, "");
         return send(
                 topic,
@@ -124,7 +124,7 @@ class BatchTopicsTest {
                 BodyCodec.compress(BodyCodec.LZ4, batch));
     }
 
-    private static PullMessage bulk(String topic, long offset, int flag) {
+    static PullMessage bulk(String topic, long offset, int flag) {
         int flags = PullMessage.SUBSCRIPTION | PullMessage.BULK | flag;
         return new PullMessage(false, "g", topic, 0, offset, 1, flags, 0, 0, "*", 0, "TAG", null);
     }

@@ -54,6 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Quotas through a broker whose clock moves only when the test moves it. */
 class QuotaTest {
@@ -417,6 +419,29 @@ class QuotaTest {
         set(TOPIC, Limit.MESSAGES_OUT, 10);
         assertThat(BrokerRig.bodies(bank.ok(bulk))).hasSizeBetween(1, 10);
         shop.ok(pull("others", 0));
+    }
+
+    /** Either rate allows between two and three of these batches in a second. */
+    @ParameterizedTest
+    @CsvSource({"MESSAGES_OUT, 250", "BYTES_OUT, 45000"})
+    void readOfAWholeBatchCountsItsMembersAndUncompressedBytes(Limit limit, long rate) {
+        operator(BatchTopicsTest.topic("B", BatchTopicsTest.BATCHED));
+        bank.ok(BatchTopicsTest.packed("B", 0, 100));
+        PullMessage bulk = BatchTopicsTest.bulk("B", 0, InnerBatch.PULL_FLAG);
+        set(SHOP, limit, rate);
+        for (int i = 0; i < 3; i++) {
+            assertThat(Records.of(shop.ok(bulk).body()))
+                    .map(InnerBatch::messages)
+                    .containsExactly(100);
+        }
+
+        CompletableFuture<Command> delayed = shop.call(bulk);
+        sync(shop);
+        bank.ok(bulk);
+
+        assertThat(delayed).isNotDone();
+        clock.advance(Duration.ofSeconds(1));
+        assertThat(delayed.join().code()).isZero();
     }
 
     @Test
