@@ -117,11 +117,18 @@ class PopTest {
         assertThat(pop(request(0, LONG))).extracting(Received::retries).containsExactly(0);
         assertThat(pop(request(0, LONG))).extracting(Received::retries).containsExactly(1);
 
-        assertThat(pop(request(0, 0))).isEmpty();
+        popUntilDeadLetter();
 
-        await().until(() -> committed() == 1);
         assertThat(BrokerRig.bodies(rig.ask(broker, BrokerRig.pull("%DLQ%" + GROUP, 0, 0))))
                 .containsExactly("poison");
+    }
+
+    /** Each delivery gets a later pop time than the one before, so even a lease of 0 ms can end after the next pop. */
+    private void popUntilDeadLetter() {
+        await().until(() -> {
+            assertThat(pop(request(0, 0))).isEmpty();
+            return committed() == 1;
+        });
     }
 
     private void retryAtMost(int times) throws Exception {
@@ -180,9 +187,8 @@ class PopTest {
         for (int i = 0; i < 3; i++) {
             assertThat(pop(request(0, LONG))).extracting(Received::retries).containsExactly(i);
         }
-        assertThat(pop(request(0, 0))).isEmpty();
+        popUntilDeadLetter();
 
-        await().until(() -> committed() == 1);
         assertThat(deadLetters()).extracting(MessageRecord::reconsumeTimes).containsExactly(3);
     }
 
