@@ -105,8 +105,14 @@ class AccessTest {
     void cookieIsNamedAfterThePortThatTheBrowserCalls() throws Exception {
         try (Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(), URI.create(withLogin.url()).getPort())) {
-            String request = "DELETE /api/session HTTP/1.1\r\nHost: localhost:81\r\nX-Requested-With: test\r\n"
-                    + "Connection: close\r\n\r\n";
+            String request = String.join(
+                    "\r\n",
+                    "DELETE /api/session HTTP/1.1",
+                    "Host: localhost:81",
+                    "X-Requested-With: test",
+                    "Connection: close",
+                    "",
+                    "");
             socket.getOutputStream().write(request.getBytes(UTF_8));
 
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
