@@ -1,5 +1,6 @@
 package io.pharos.broker.client;
 
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -90,7 +91,8 @@ final class LivenessScan {
                 if (!session.respondsToProbes && !settings.lossWithin().isZero()) {
                     session.connection.noticeLossWithin(settings.probedConsumerTimeout());
                 }
-                session.respondsToProbes = true;
+                // A probe never reaches a gRPC client: the front end responds, and detects lost clients itself.
+                session.respondsToProbes = !(session.connection instanceof VerifiedConnection);
                 if (session.isEvicted) {
                     lifecycle.readmit(session);
                 }

@@ -117,6 +117,19 @@ class SdkSequencesTest {
         assertThat(isOnline()).isTrue();
     }
 
+    /** The SDKs' heartbeat interval is no shorter than the default of {@code consumerLostAfterMillis}. */
+    @Test
+    void idleConsumerStaysOnlineBetweenHeartbeats() throws Exception {
+        start("probeAfterMillis", "500", "consumerLostAfterMillis", "1500");
+
+        assertStatus(consumerHeartbeat(), Code.OK, "");
+
+        await().failFast(() -> !isOnline())
+                .during(Duration.ofSeconds(3))
+                .atMost(MINUTE)
+                .until(this::isOnline);
+    }
+
     private Status consumerHeartbeat() {
         return stub(client)
                 .heartbeat(HeartbeatRequest.newBuilder()
