@@ -1,7 +1,9 @@
 package io.pharos.spring;
 
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.producer.Transaction;
+import io.pharos.protocol.frame.ResponseCode;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -19,6 +21,7 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
     private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private boolean undone;
+    private boolean ended;
 
     HalfMessageSynchronization(Transaction transaction) {
         this.transaction = transaction;
@@ -34,19 +37,52 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
         undone |= !laterSavepoints.contains(savepoint);
     }
 
+    /** Unlike {@link #afterCompletion}, it can throw to the application. */
+    @Override
+    public void afterCommit() {
+        end(!undone);
+    }
+
+    /** Also follows a commit, if another synchronization has thrown before {@link #afterCommit}. */
     @Override
     public void afterCompletion(int status) {
+        if (!ended && (undone || status != STATUS_UNKNOWN)) {
+            end(!undone && status == STATUS_COMMITTED);
+        }
+    }
+
+    private void end(boolean commit) {
+        ended = true;
         try {
-            if (undone || status == STATUS_ROLLED_BACK) {
-                transaction.rollback();
-            } else if (status == STATUS_COMMITTED) {
+            if (commit) {
                 transaction.commit();
+            } else {
+                transaction.rollback();
             }
         } catch (PharosException failure) {
+            if (failure instanceof BrokerException refusal && refusal.code() == ResponseCode.ILLEGAL_OPERATION) {
+                throw tooLate(commit, refusal);
+            }
             LOG.warn(
-                    "transaction outcome not confirmed, the broker will check it id=[{}] reason=[{}]",
+                    "transaction outcome not confirmed, the broker checks it if it is still open id=[{}] reason=[{}]",
                     transaction.id(),
                     failure.getMessage());
         }
+    }
+
+    private IllegalStateException tooLate(boolean commit, BrokerException refusal) {
+        LOG.error(
+                "transaction outcome came too late id=[{}] outcome=[{}] reason=[{}]",
+                transaction.id(),
+                commit ? "commit" : "rollback",
+                refusal.getMessage());
+        return new IllegalStateException(
+                (commit
+                                ? "the local transaction has committed, but the broker refused to commit its message "
+                                        + transaction.id() + "; send the message again"
+                                : "the local change was rolled back, but the broker refused to roll back its message "
+                                        + transaction.id() + "; compensate for the message")
+                        + ", and make the TransactionChecker return UNKNOWN while a transaction may still run",
+                refusal);
     }
 }

@@ -70,6 +70,9 @@ public class PharosTemplate {
      * Sends a message that is delivered only if the thread's Spring transaction commits. If the broker misses the outcome,
      * it asks the {@link TransactionChecker} bean, so store the receipt's message id in the same transaction.
      *
+     * <p>If a check has already rolled the message back, the commit of the Spring transaction throws an
+     * {@link IllegalStateException}, although the database has committed.
+     *
      * @throws IllegalStateException if no transaction is active, or there is no checker
      */
     public SendReceipt sendInTransaction(Message message) {

@@ -26,6 +26,7 @@ abstract class StarterFixture {
     @RegisterExtension
     static final PharosExtension PHAROS = new PharosExtension()
             .withSetting("messageDelayLevel", "1s 1s 1s 1s 1s")
+            .withSetting("transactionCheckMax", "10000")
             .withSetting("enablePropertyFilter", "true")
             .forWholeRun();
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.TransactionChecker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -38,7 +40,11 @@ class TransactionTest extends StarterFixture {
         @Override
         public Outcome check(ReceivedMessage message) {
             checked.add(message.text());
-            return message.text().equals("in doubt") ? Outcome.COMMIT : Outcome.UNKNOWN;
+            return switch (message.text()) {
+                case "in doubt" -> Outcome.COMMIT;
+                case "slow", "slower" -> Outcome.ROLLBACK;
+                default -> Outcome.UNKNOWN;
+            };
         }
     }
 
@@ -112,11 +118,48 @@ class TransactionTest extends StarterFixture {
                 .hasMessage("connection lost"));
 
         checkout.run(context -> {
-            await().until(() -> {
-                PHAROS.advance(Duration.ofSeconds(10));
-                return context.getBean(Checkout.class).checked.contains("in doubt");
-            });
+            awaitCheck(context.getBean(Checkout.class), "in doubt");
             assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("in doubt");
+        });
+    }
+
+    @Test
+    void ownCheckerCannotRollBackATransactionThatIsStillRunning() {
+        checkout.run(context -> {
+            Checkout checker = context.getBean(Checkout.class);
+            transactions.executeWithoutResult(status -> {
+                // One thread checks both, so the first check has been answered when the second begins.
+                for (String body : List.of("slow", "slower")) {
+                    checker.template.sendInTransaction(Message.of(topic, body));
+                    awaitCheck(checker, body);
+                }
+            });
+
+            assertThat(read(topic, 2)).map(ReceivedMessage::text).containsExactly("slow", "slower");
+        });
+    }
+
+    @Test
+    void commitAfterAnotherInstancesRollbackFailsAndTheOtherMessagesAreStillCommitted() {
+        checkout.run(first -> checkout.run(second -> {
+            PharosTemplate template = first.getBean(PharosTemplate.class);
+            assertThatThrownBy(() -> transactions.executeWithoutResult(status -> {
+                        template.sendInTransaction(Message.of(topic, "slow"));
+                        awaitCheck(second.getBean(Checkout.class), "slow");
+                        template.sendInTransaction(Message.of(topic, "other"));
+                        awaitCheck(second.getBean(Checkout.class), "other");
+                    }))
+                    .hasMessageContainingAll("the local transaction has committed", "send the message again")
+                    .hasRootCauseInstanceOf(BrokerException.class);
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("other");
+        }));
+    }
+
+    private static void awaitCheck(Checkout instance, String body) {
+        await().until(() -> {
+            PHAROS.advance(Duration.ofSeconds(10));
+            return instance.checked.contains(body);
         });
     }
 }

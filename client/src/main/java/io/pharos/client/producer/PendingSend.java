@@ -66,6 +66,10 @@ final class PendingSend {
         solo = message.delayed() || message.prioritized();
     }
 
+    String id() {
+        return MessageIds.text(idPrefix, idCounter);
+    }
+
     int heapBytes() {
         return wireBytes + OVERHEAD_BYTES;
     }

@@ -99,7 +99,7 @@ public final class Producer implements AutoCloseable {
         heartbeats = new Heartbeats(
                 context, heartbeatGuard, rpc, body, () -> {}, failure -> LOG.debug("heartbeat failed", failure));
         heartbeatTimer = heartbeatGuard.every(Duration.ofSeconds(1), this::sendHeartbeats);
-        releaseTimer = context.scheduler().every(ROUTE_IDLE_TIME.dividedBy(5), this::releaseRoutes);
+        releaseTimer = context.scheduler().every(ROUTE_IDLE_TIME.dividedBy(5), this::releaseUnused);
     }
 
     /**
@@ -142,6 +142,7 @@ public final class Producer implements AutoCloseable {
 
     /**
      * Stores a half message, and waits for the broker. Run the local transaction next, then commit or roll back.
+     * Until then, for up to 5 minutes, this producer answers a check with {@code UNKNOWN} instead of {@code ROLLBACK}.
      *
      * @throws PharosException as {@link #send}
      * @throws IllegalStateException if the producer has no {@link ProducerBuilder#transactionChecker}
@@ -154,13 +155,21 @@ public final class Producer implements AutoCloseable {
                 !MessageEncoder.isDelayed(message), "a transactional message cannot be delayed; remove the delay");
         track(message.topic());
         PendingSend send = enqueue(message, true, true);
-        SendReceipt receipt = Futures.join(send.future);
+        Runnable onEnd = () -> checks.ended(send.id());
+        SendReceipt receipt;
+        try {
+            receipt = Futures.join(send.future);
+        } catch (PharosException failure) {
+            onEnd.run();
+            throw failure;
+        }
         SendMessage.Answer half = Objects.requireNonNull(send.response);
         String topic = context.namespace().wrap(message.topic());
         String storedAt = Objects.requireNonNull(send.storedAt);
         long physicalOffset = MessageId.parse(half.msgId()).physicalOffset();
         return new Transaction(
                 receipt,
+                onEnd,
                 commit -> rpc.callChecked(
                                 masters.known(topic, receipt.queue().brokerName())
                                         .orElse(storedAt),
@@ -358,6 +367,9 @@ public final class Producer implements AutoCloseable {
             send.solo |= Requests.isRequest(message);
             TopicSender sender = senderOf(message.topic());
             buffer.acquire(send, completions.isCallbackThread() ? 0 : timeoutNanos);
+            if (half) {
+                Objects.requireNonNull(checks).opened(send.id());
+            }
             while (!sender.add(send)) {
                 topics.remove(message.topic(), sender);
                 sender = senderOf(message.topic());
@@ -382,7 +394,10 @@ public final class Producer implements AutoCloseable {
                         topic, name -> new TopicSender(name, context, settings, rpc, completions, requestsInFlight));
     }
 
-    private void releaseRoutes() {
+    private void releaseUnused() {
+        if (checks != null) {
+            checks.forgetAbandoned();
+        }
         long since = context.clock().monotonicNanos() - ROUTE_IDLE_TIME.toNanos();
         // The heartbeats to these brokers keep the way open for replies.
         if (requests.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.pharos.client.producer;
 
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.message.SendReceipt;
@@ -14,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transaction {
     private final SendReceipt receipt;
+    private final Runnable onEnd;
     private final Function<Boolean, CompletableFuture<?>> end;
     private final AtomicReference<@Nullable Boolean> decision = new AtomicReference<>();
 
-    Transaction(SendReceipt receipt, Function<Boolean, CompletableFuture<?>> end) {
+    Transaction(SendReceipt receipt, Runnable onEnd, Function<Boolean, CompletableFuture<?>> end) {
         this.receipt = receipt;
+        this.onEnd = onEnd;
         this.end = end;
     }
 
@@ -35,7 +38,8 @@ public final class Transaction {
     /**
      * Makes the message visible, and waits for the broker.
      *
-     * @throws PharosException if the broker does not confirm it; unless it was decided otherwise, a check then ends it
+     * @throws BrokerException with code 604 if a check or an operator has rolled it back; send the message again
+     * @throws PharosException if the broker does not confirm it; a check then ends it, if it is still open
      * @throws IllegalStateException if this object has ended it before
      */
     public void commit() {
@@ -54,6 +58,7 @@ public final class Transaction {
             throw new IllegalStateException(
                     "transaction " + id() + " was already " + (first ? "committed" : "rolled back"));
         }
+        onEnd.run();
         Object unused = Futures.join(end.apply(commit));
     }
 }

@@ -5,6 +5,9 @@ import io.pharos.client.message.ReceivedMessage;
 /**
  * Tells a broker the outcome of a transaction that was neither committed nor rolled back. Any producer of the group may
  * be asked, so read the outcome from the database of the local transaction. Runs on one thread per producer.
+ *
+ * <p>The local transaction may still be running in another instance. If the database does not have it, return
+ * {@link Outcome#UNKNOWN} until {@link ReceivedMessage#bornTime()} is longer ago than a local transaction can take.
  */
 @FunctionalInterface
 public interface TransactionChecker {

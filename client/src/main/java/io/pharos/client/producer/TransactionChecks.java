@@ -17,9 +17,11 @@ import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -32,6 +34,12 @@ final class TransactionChecks {
 
     /** Further checks are dropped; the broker repeats them. */
     private static final int MAX_WAITING = 1_000;
+
+    /** After this time, an open transaction counts as abandoned. By default, brokers stop checking after 7.5 minutes. */
+    private static final Duration MAX_OPEN_TIME = Duration.ofMinutes(5);
+
+    /** When this producer began each transaction that the application has not ended, by id. */
+    private final Map<String, Long> openedNanos = new ConcurrentHashMap<>();
 
     private final ClientContext context;
     private final Observer observer;
@@ -64,6 +72,30 @@ final class TransactionChecks {
         }));
     }
 
+    /** Call it before the half message is sent, because a check can overtake the broker's response. */
+    void opened(String id) {
+        openedNanos.put(id, context.clock().monotonicNanos());
+    }
+
+    /** The local transaction has ended, or will never begin. */
+    void ended(String id) {
+        openedNanos.remove(id);
+    }
+
+    void forgetAbandoned() {
+        long now = context.clock().monotonicNanos();
+        openedNanos.values().removeIf(nanos -> now - nanos >= MAX_OPEN_TIME.toNanos());
+    }
+
+    /** A checker cannot tell a local transaction that is still running from one that has failed. */
+    private TransactionChecker.Outcome outcomeOf(ReceivedMessage message) {
+        // Read first: the local transaction may commit after the checker has looked for it.
+        boolean isOpen = openedNanos.containsKey(message.messageId());
+        TransactionChecker.Outcome outcome =
+                Objects.requireNonNull(checker.check(message), "the checker returned null");
+        return isOpen && outcome == TransactionChecker.Outcome.ROLLBACK ? TransactionChecker.Outcome.UNKNOWN : outcome;
+    }
+
     private void check(CheckTransactionState request, String peer, Rpc rpc) {
         MessageRecord view = MessageRecord.at(
                 request.body(), request.body().position(), request.body().limit());
@@ -75,7 +107,7 @@ final class TransactionChecks {
                 view.copy(), new MessageQueue(context.namespace().unwrap(view.topic()), broker, view.queueId()));
         TransactionChecker.Outcome outcome;
         try {
-            outcome = Objects.requireNonNull(checker.check(message), "the checker returned null");
+            outcome = outcomeOf(message);
         } catch (RuntimeException failure) {
             failed(message.messageId(), failure);
             return;
