@@ -229,7 +229,7 @@ public final class PopConsumer implements AutoCloseable {
      */
     public void deadLetter(PoppedMessage message, Throwable cause) {
         Command unused = Futures.join(
-                call(message, DeadLetters.request(settings.group(), message.wireTopic(), message.pulled(), cause)));
+                call(message, RetryCopies.deadLetter(settings.group(), message.wireTopic(), message.pulled(), cause)));
         ack(message);
     }
 

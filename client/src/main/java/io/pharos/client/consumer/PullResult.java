@@ -32,20 +32,21 @@ record PullResult(
         List<PulledMessage> messages,
         @Nullable String logId) {
     static PullResult decode(String address, Command response, long offset, AssignedQueue queue, Namespace namespace) {
+        String logId = response.ext().get(ContinuedPull.LOG_ID);
         List<PulledMessage> messages = switch (response.code()) {
             case ResponseCode.PULL_NOT_FOUND, ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->
                 List.of();
-            default -> messages(Rpc.checked(address, response).body(), offset, queue, namespace);
+            default -> messages(Rpc.checked(address, response).body(), offset, queue, namespace, logId != null);
         };
         return new PullResult(
                 response.code() == ResponseCode.PULL_OFFSET_MOVED,
                 PullMessage.Answer.from(response.ext()),
                 messages,
-                response.ext().get(ContinuedPull.LOG_ID));
+                logId);
     }
 
     private static List<PulledMessage> messages(
-            ByteBuffer body, long offset, AssignedQueue queue, Namespace namespace) {
+            ByteBuffer body, long offset, AssignedQueue queue, Namespace namespace, boolean isFromPharos) {
         MessageQueue source = namespace.unwrap(queue.id);
         boolean retried = source.topic().startsWith(Names.RETRY);
         List<PulledMessage> messages = new ArrayList<>();
@@ -60,7 +61,7 @@ record PullResult(
             }
             at += record.size();
             if (InnerBatch.isBatch(record.sysFlag())) {
-                addMembers(record, offset, queue.subscription.tags(), source, messages);
+                addMembers(record, offset, queue.subscription.tags(), source, isFromPharos, messages);
             } else if (matches(record, queue.subscription.tags())) {
                 String origin =
                         retried ? MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC) : null;
@@ -74,7 +75,12 @@ record PullResult(
 
     /** Apache RocketMQ returns a whole batch also for an offset within it. */
     private static void addMembers(
-            MessageRecord record, long offset, Set<String> tags, MessageQueue source, List<PulledMessage> messages) {
+            MessageRecord record,
+            long offset,
+            Set<String> tags,
+            MessageQueue source,
+            boolean isFromPharos,
+            List<PulledMessage> messages) {
         BatchMembers members;
         try {
             members = BatchMembers.of(record);
@@ -88,7 +94,7 @@ record PullResult(
                 i < members.count();
                 i++) {
             if (tags.isEmpty() || hasTag(members.properties(i), tags)) {
-                messages.add(new PulledMessage(members, i, source));
+                messages.add(new PulledMessage(members, i, source, isFromPharos));
             }
         }
     }

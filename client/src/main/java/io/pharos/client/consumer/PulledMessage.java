@@ -31,12 +31,19 @@ final class PulledMessage implements ReceivedMessage {
     private final String topic;
     private final MessageQueue queue;
     private final int localRetries;
+    private final boolean hasOwnPhysicalOffset;
 
     /** Kept here, because reading it from the record is a cache miss for the thread that polls. */
     private final int heapBytes;
 
     PulledMessage(MessageRecord record, String topic, MessageQueue queue, int localRetries) {
+        this(record, topic, queue, localRetries, true);
+    }
+
+    private PulledMessage(
+            MessageRecord record, String topic, MessageQueue queue, int localRetries, boolean hasOwnPhysicalOffset) {
         this.record = record;
+        this.hasOwnPhysicalOffset = hasOwnPhysicalOffset;
         batch = null;
         index = 0;
         this.topic = topic;
@@ -46,8 +53,9 @@ final class PulledMessage implements ReceivedMessage {
     }
 
     /** A member of a batch record. */
-    PulledMessage(BatchMembers batch, int index, MessageQueue queue) {
+    PulledMessage(BatchMembers batch, int index, MessageQueue queue, boolean hasOwnPhysicalOffset) {
         record = batch.shared();
+        this.hasOwnPhysicalOffset = hasOwnPhysicalOffset;
         this.batch = batch;
         this.index = index;
         topic = queue.topic();
@@ -58,12 +66,18 @@ final class PulledMessage implements ReceivedMessage {
 
     /** The copy keeps a message that is retried for long from retaining its whole pull response. */
     PulledMessage retried() {
-        return new PulledMessage(batch == null ? record.copy() : batch.record(index), topic, queue, localRetries + 1);
+        MessageRecord own = batch == null ? record.copy() : batch.record(index);
+        return new PulledMessage(own, topic, queue, localRetries + 1, hasOwnPhysicalOffset);
     }
 
     /** The message as a record of its own, also if it is stored in a batch. */
     MessageRecord ownRecord() {
         return batch == null ? record : batch.record(index);
+    }
+
+    /** Whether its broker finds it by {@link #physicalOffset}. Apache RocketMQ finds only a whole batch. */
+    boolean hasOwnPhysicalOffset() {
+        return hasOwnPhysicalOffset;
     }
 
     long physicalOffset() {

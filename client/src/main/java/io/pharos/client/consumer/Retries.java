@@ -1,6 +1,7 @@
 package io.pharos.client.consumer;
 
 import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.frame.Request;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -73,7 +74,8 @@ final class Retries {
         PulledMessage message = delivery.message();
         String topic = context.client.namespace().wrap(message.topic());
         context.guard.when(
-                context.call(delivery.queue().id, DeadLetters.request(context.settings.group(), topic, message, cause)),
+                context.call(
+                        delivery.queue().id, RetryCopies.deadLetter(context.settings.group(), topic, message, cause)),
                 response -> stored(delivery, true),
                 failure -> {
                     context.failed("dead letter with its cause", failure);
@@ -91,16 +93,26 @@ final class Retries {
         acknowledge(delivery);
     }
 
-    private void sendBack(Delivery delivery, boolean dead) {
-        PulledMessage message = delivery.message();
-        SendBack request = new SendBack(
+    private Request sendBackRequest(PulledMessage message, boolean dead) {
+        String group = context.settings.group();
+        String topic = context.client.namespace().wrap(message.topic());
+        if (!message.hasOwnPhysicalOffset()) {
+            return dead
+                    ? RetryCopies.deadLetter(group, topic, message, null)
+                    : RetryCopies.retry(group, topic, message, policy.delayLevel(), policy.maxRetries());
+        }
+        return new SendBack(
                 message.physicalOffset(),
-                context.settings.group(),
+                group,
                 dead ? DEAD_LETTER_LEVEL : policy.delayLevel(),
                 message.messageId(),
-                context.client.namespace().wrap(message.topic()),
+                topic,
                 false,
                 policy.maxRetries());
+    }
+
+    private void sendBack(Delivery delivery, boolean dead) {
+        Request request = sendBackRequest(delivery.message(), dead);
         context.guard.when(context.call(delivery.queue().id, request), response -> stored(delivery, dead), failure -> {
             context.failed("send-back", failure);
             retryLocally(delivery, SEND_BACK_BACKOFF);

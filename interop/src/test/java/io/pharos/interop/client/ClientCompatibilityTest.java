@@ -64,6 +64,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ClientCompatibilityTest {
     private static Lab lab;
     private static String nameServer;
+    private static String brokerAddress;
     private static MqAdmin admin;
     private static Sender apacheProducer;
     private static Receiver apacheConsumers;
@@ -84,6 +85,7 @@ class ClientCompatibilityTest {
                 .as(kind)
                 .with("autoCreateTopicEnable", "true")
                 .with("maxMessageSize", "100000"));
+        brokerAddress = broker.address();
         Release release = kind == Broker.Kind.OLD_STOCK ? Release.V4_9_7 : Release.V5_5_0;
         admin = lab.mqAdmin(release);
         apacheProducer = lab.sender(release, nameServer, "writers");
@@ -270,6 +272,36 @@ class ClientCompatibilityTest {
                         + dead.property(ReceivedMessage.FAILURE_CAUSE).orElse("without a cause")));
         await().until(() -> !seen.isEmpty());
         assertThat(seen).containsOnly("x java.io.IOException: on purpose");
+    }
+
+    @Test
+    void failedMembersOfABatchAreRetriedAloneAndTheOffsetMovesOn() {
+        if (kind == Broker.Kind.OLD_STOCK) {
+            return; // 4.9 has no batch topics.
+        }
+        admin.mustSucceed(
+                nameServer, ("updateTopic -b " + brokerAddress + " -t Batched -r 1 -w 1 -a +queue.type=BatchCQ").split(" ", -1));
+        await().ignoreException(TopicNotFoundException.class)
+                .until(() -> client.queues("Batched").size() == 1);
+        apacheProducer.send("batch", "Batched", 0, 20);
+        List<String> failing = List.of("0", "13");
+        client.consumer("batched").subscribe("Batched").maxRetries(1).retryDelayLevel(1).listen(message -> {
+            seen.add(message.text());
+            if (failing.contains(message.text())) {
+                throw new IOException("failing on purpose");
+            }
+        });
+
+        Collection<String> dead = new ConcurrentLinkedQueue<>();
+        client.consumer("batched-support")
+                .subscribe("%DLQ%batched")
+                .allowMissingTopics()
+                .listen(message -> dead.add(message.text()));
+        await().untilAsserted(() -> assertThat(dead).containsExactlyInAnyOrderElementsOf(failing));
+        assertThat(seen).hasSize(22).containsAll(numbers(20));
+        await().untilAsserted(() -> assertThat(admin.run(nameServer, "consumerProgress", "-g", "batched")
+                        .out())
+                .containsPattern("Batched +a +0 +20 +20 "));
     }
 
     @Test

@@ -9,12 +9,17 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Builds dead letters that name their cause. A send-back cannot add a property, so the consumer sends a copy to its
- * group's retry topic with no retries left, and the broker stores that copy as a dead letter.
+ * Builds the copies that a consumer sends to its group's retry topic when a send-back cannot serve: a send-back cannot
+ * add a failure cause, and cannot name a member of a batch that Apache RocketMQ has stored. The broker stores a copy with
+ * no retries left as a dead letter. Groups and topics are wire names.
  */
-final class DeadLetters {
+final class RetryCopies {
+    /** Source: Apache RocketMQ's {@code SendMessageProcessor}. Each further retry uses the next level. */
+    private static final int FIRST_DELAY_LEVEL = 3;
+
     private static final int MAX_CAUSE_CHARS = 1000;
     private static final int MAX_NESTED_CAUSES = 8;
 
@@ -26,10 +31,21 @@ final class DeadLetters {
             MessageProperties.REAL_TOPIC,
             MessageProperties.REAL_QUEUE);
 
-    private DeadLetters() {}
+    private RetryCopies() {}
 
-    /** {@code group} and {@code topic} are wire names. */
-    static SendMessage request(String group, String topic, PulledMessage message, Throwable cause) {
+    static SendMessage deadLetter(String group, String topic, PulledMessage message, @Nullable Throwable cause) {
+        Map<String, String> added = cause == null ? Map.of() : Map.of(ReceivedMessage.FAILURE_CAUSE, describe(cause));
+        return copy(group, topic, message, added, message.retries());
+    }
+
+    /** A delay level of 0 increases the delay with each retry. */
+    static SendMessage retry(String group, String topic, PulledMessage message, int delayLevel, int maxRetries) {
+        int level = delayLevel > 0 ? delayLevel : FIRST_DELAY_LEVEL + message.retries();
+        return copy(group, topic, message, Map.of(MessageProperties.DELAY, Integer.toString(level)), maxRetries);
+    }
+
+    private static SendMessage copy(
+            String group, String topic, PulledMessage message, Map<String, String> added, int maxRetries) {
         MessageRecord record = message.ownRecord();
         Map<String, String> properties = MessageProperties.parse(record.properties());
         DROPPED_PROPERTIES.forEach(properties::remove);
@@ -38,7 +54,7 @@ final class DeadLetters {
         properties.putIfAbsent(
                 MessageProperties.ORIGIN_ID, MessageId.text(record.storeHost(), message.physicalOffset()));
         properties.put(MessageProperties.WAIT, "true");
-        properties.put(ReceivedMessage.FAILURE_CAUSE, describe(cause));
+        properties.putAll(added);
         return new SendMessage(
                 SendMessage.Form.SHORT,
                 group,
@@ -52,7 +68,7 @@ final class DeadLetters {
                 MessageProperties.format(properties),
                 message.retries() + 1,
                 false,
-                message.retries(),
+                maxRetries,
                 false,
                 record.body());
     }
