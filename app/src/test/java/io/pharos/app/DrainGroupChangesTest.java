@@ -8,14 +8,11 @@ import io.pharos.admin.internal.drain.Blocker;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
-import io.pharos.protocol.broker.LockQueues;
-import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The verdict of a drain when groups are added, deleted or become orderly. */
+/** The verdict of a drain when groups are added, deleted or changed. */
 @Timeout(180)
 @Tag(Tags.INTEGRATION)
 class DrainGroupChangesTest {
@@ -53,8 +50,7 @@ class DrainGroupChangesTest {
         TestCluster.sendBack(old, "billing", send(old, "orders", "one"), 18);
         old.commit("billing", "orders", 0, 1);
         cluster.ok("broker copy-metadata old fresh");
-        fresh.call(new LockQueues(
-                false, "billing", "orderly", new TreeSet<>(Set.of(new MessageQueue("orders", "fresh", 0))), false));
+        fresh.putGroup(DeadLetterResendTest.withoutRetryQueue("billing"));
 
         DrainStatus status = settle();
 

@@ -10,6 +10,7 @@ import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -119,7 +120,9 @@ public final class Retrying {
     private static boolean shouldRetry(SendMessage request, RetryGroups.Retry retry) {
         Integer requested = request.maxReconsumeTimes();
         int max = requested == null ? retry.maxTimes() : requested;
-        return request.reconsumeTimes() <= max && retry.queues() > 0 && !retry.ordered();
+        // An orderly consumer sends a message only when it gives up. An operator's copy is meant to be delivered.
+        boolean givenUp = retry.ordered() && !Deduplication.TOOLS_GROUP.equals(request.producerGroup());
+        return request.reconsumeTimes() <= max && retry.queues() > 0 && !givenUp;
     }
 
     /** Whether the message that is sent back is probably only on disk. */

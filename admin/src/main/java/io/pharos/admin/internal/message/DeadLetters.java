@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 
 /**
  * Lists dead letters and resends them to their group's retry topic, so that no other group receives them again. A queue
@@ -102,17 +103,29 @@ public final class DeadLetters {
                     long resent = 0;
                     for (int queueId = 0; queueId < cursors.size(); queueId++) {
                         QueueCursor cursor = cursors.get(queueId);
+                        int id = queueId;
+                        LongConsumer markResent = offset ->
+                                broker.commit(ResourceNames.RESEND_GROUP, Names.DEAD_LETTERS + group, id, offset);
                         while (cursor.hasNext()) {
                             for (MessageRecord record : cursor.next()) {
-                                Resender.send(target, topic, record, 0, 0).verify();
+                                verify(Resender.send(target, topic, record, 0, 0), record, markResent);
                                 resent++;
                             }
-                            broker.commit(
-                                    ResourceNames.RESEND_GROUP, Names.DEAD_LETTERS + group, queueId, cursor.offset());
+                            markResent.accept(cursor.offset());
                         }
                     }
                     return resent + " resent";
                 });
+    }
+
+    /** A copy that has become a dead letter replaces its original, so that the next run does not resend both. */
+    private static void verify(Resender.Copy copy, MessageRecord original, LongConsumer markResent) {
+        try {
+            copy.verify();
+        } catch (AdminException failure) {
+            markResent.accept(original.queueOffset() + (copy.becameDeadLetter() ? 1 : 0));
+            throw failure;
+        }
     }
 
     /** Resends one dead letter, by unique key or offset id. It stays pending. */

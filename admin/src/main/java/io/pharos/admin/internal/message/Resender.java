@@ -157,13 +157,19 @@ public final class Resender {
                 throw AdminException.rejected(target + " did not flush or replicate the copy in time (code "
                         + responseCode + "); check its disk and slaves, and run the command again");
             }
-            if (topic.startsWith(Names.RETRY)
-                    && target.read(new ViewMessageById(topic, physicalOffset), QueueCursor::records).stream()
-                            .anyMatch(Copy::isDeadLetter)) {
-                throw AdminException.rejected(
-                        target + " stored the copy for " + topic
-                                + " as a dead letter, because the group consumes in order or has no retry queue; stop its orderly consumers and run the command again");
+            if (becameDeadLetter()) {
+                throw AdminException.rejected(target + " stored the copy for " + topic
+                        + " as a dead letter; give the group a retry queue or, on Apache RocketMQ, stop its orderly"
+                        + " consumers, and run the command again");
             }
+        }
+
+        /** Whether the broker has durably stored a copy for a retry topic as a dead letter. */
+        boolean becameDeadLetter() {
+            return responseCode == ResponseCode.SUCCESS
+                    && topic.startsWith(Names.RETRY)
+                    && target.read(new ViewMessageById(topic, physicalOffset), QueueCursor::records).stream()
+                            .anyMatch(Copy::isDeadLetter);
         }
 
         /** Apache RocketMQ lets the dead letter of a timed copy wait for its timer. */
