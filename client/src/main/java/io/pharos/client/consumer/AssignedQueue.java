@@ -56,6 +56,13 @@ final class AssignedQueue {
     @Nullable
     PharosException fetchFailure;
 
+    /** Whether a broker has served a pull since the queue was assigned. */
+    boolean hasPulled;
+
+    /** Why the last lock request failed; null if the broker responded. */
+    @Nullable
+    PharosException lockFailure;
+
     /** Of the master that has confirmed the pull offset last; null after a seek. */
     @Nullable
     String logId;

@@ -47,8 +47,8 @@ final class Fetcher {
                 offsets.commitStart(queue);
             });
         } else if (queue.bufferedBytes() < halfShare && queue.bufferedMessages() < MAX_BUFFERED_MESSAGES) {
-            // After a failure, an immediate response shows that the queue can be read again.
-            Duration wait = queue.fetchFailure == null ? LONG_POLL : Duration.ZERO;
+            // At first and after a failure, an immediate response shows that the queue can be read.
+            Duration wait = queue.hasPulled && queue.fetchFailure == null ? LONG_POLL : Duration.ZERO;
             handle(
                     queue,
                     "pull",
@@ -125,6 +125,8 @@ final class Fetcher {
     }
 
     private void pulled(AssignedQueue queue, PullResult result) {
+        boolean isFirst = !queue.hasPulled;
+        queue.hasPulled = true;
         if (result.moved()) {
             moved(queue, result);
             return;
@@ -132,7 +134,7 @@ final class Fetcher {
         queue.logId = result.logId() == null ? queue.logId : result.logId();
         if (result.messages().isEmpty() && result.offsets().nextOffset() <= queue.pullOffset()) {
             // A broker that is stopping, or a slave that may not be read, responds at once. Do not spin.
-            if (context.nowNanos() - queue.lastPullNanos < BACKOFF.toNanos()) {
+            if (!isFirst && context.nowNanos() - queue.lastPullNanos < BACKOFF.toNanos()) {
                 backOff(queue);
             }
         } else {

@@ -113,6 +113,23 @@ final class GroupMember {
         await(context.client.startTimeout(), assignment::isSettled);
     }
 
+    /** See {@link PushConsumer#checkFetching}. */
+    void checkFetching() {
+        await(
+                context.client.requestTimeout(),
+                () -> context.queues.values().stream()
+                        .allMatch(queue -> queue.hasPulled || queue.delayed || queue.revoked));
+        context.guard.run(() -> {
+            context.settings.topics().forEach(topic -> FetchProblems.requireReadable(topic, context.route(topic)));
+            heartbeats.failures().forEach(FetchProblems::throwIfLasting);
+            rebalancers.values().forEach(rebalancer -> FetchProblems.throwIfLasting(rebalancer.failure()));
+            for (AssignedQueue queue : context.queues.values()) {
+                FetchProblems.throwIfLasting(queue.lockFailure);
+                FetchProblems.throwIfLasting(queue.fetchFailure);
+            }
+        });
+    }
+
     /** Watches topics, and waits for their routes. */
     void awaitRoutes(Collection<String> topics, boolean allowMissing) {
         context.guard.run(() -> topics.forEach(this::watch));
@@ -217,7 +234,9 @@ final class GroupMember {
     }
 
     private void routeChanged(String topic, Route route) {
-        context.routes.put(topic, route);
+        if (!route.equals(context.routes.put(topic, route))) {
+            FetchProblems.warnIfUnreadable(context.settings.group(), topic, route);
+        }
         offsets.routeChanged(topic, route);
         fetcher.routeChanged(topic, route);
         sendHeartbeats();

@@ -77,6 +77,9 @@ public final class PopConsumer implements AutoCloseable {
     /** Brokers that have just failed. They are tried last. */
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
+    /** Why the last pop from a source failed. */
+    private final Map<MessageQueue, PharosException> popFailures = new ConcurrentHashMap<>();
+
     /** By broker group, when a route that listed it was last replaced. */
     private final Map<String, Long> lastListedNanos = new ConcurrentHashMap<>();
 
@@ -100,7 +103,9 @@ public final class PopConsumer implements AutoCloseable {
                 routes.getOrDefault(topic, Route.MISSING)
                         .readable()
                         .forEach(queue -> lastListedNanos.put(queue.brokerName(), now));
-                routes.put(topic, route);
+                if (!route.equals(routes.put(topic, route))) {
+                    FetchProblems.warnIfUnreadable(settings.group(), topic, route);
+                }
                 CompletableFuture<Void> waiting = routeChanged;
                 routeChanged = new CompletableFuture<>();
                 waiting.complete(null);
@@ -165,6 +170,31 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     /**
+     * As {@link PushConsumer#checkFetching}. It asks the brokers without receiving a message, so it also works before the
+     * first {@link #receive}. Takes up to a request timeout.
+     *
+     * @throws PharosException with the reason why messages cannot be fetched
+     */
+    public void checkFetching() {
+        checkOpen();
+        routes.forEach(FetchProblems::requireReadable);
+        List<CompletableFuture<?>> probes = new ArrayList<>();
+        for (MessageQueue source : sources()) {
+            FetchProblems.throwIfLasting(popFailures.get(source));
+            String address = routes.getOrDefault(source.topic(), Route.MISSING).master(source.brokerName());
+            if (address != null) {
+                Request probe = new PopNotification(settings.group(), source.topic(), -1, 0, 0, false, null);
+                probes.add(rpc.callChecked(address, probe, context.requestTimeout())
+                        .exceptionally(failure -> {
+                            FetchProblems.throwIfLasting(Futures.typed(failure));
+                            return null;
+                        }));
+            }
+        }
+        Futures.join(Futures.all(probes));
+    }
+
+    /**
      * Receives messages of one topic and broker.
      *
      * @param maxMessages 1 to 32
@@ -187,11 +217,13 @@ public final class PopConsumer implements AutoCloseable {
                 try {
                     List<PoppedMessage> messages = pop(source, maxMessages, invisibleMillis);
                     failing.remove(source.brokerName());
+                    popFailures.remove(source);
                     if (!messages.isEmpty()) {
                         return messages;
                     }
                 } catch (UnavailableException | BrokerException failure) {
                     failing.add(source.brokerName());
+                    popFailures.put(source, failure);
                     context.metrics().consumerRequestFailed(settings.group());
                     context.routes().refresh(source.topic());
                     failures.add(failure);

@@ -2,6 +2,7 @@ package io.pharos.client.consumer;
 
 import io.pharos.base.Scheduler;
 import io.pharos.client.error.ClientInterruptedException;
+import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.MessageQueue;
@@ -126,6 +127,17 @@ public final class PushConsumer implements AutoCloseable {
     /** The queues assigned to this member now, those of the group's retry topic included. */
     public List<MessageQueue> assignment() {
         return context.guard.get(member.assignment::current);
+    }
+
+    /**
+     * For a health check: throws if brokers refuse this consumer's requests, or one of its topics has no readable queue.
+     * It does not throw for a consumer that waits for a message, for a quota, or for a missing topic or broker;
+     * {@code PharosClient.checkConnection} reports the last two. Waits up to a request timeout for the first pulls.
+     *
+     * @throws PharosException with the reason why messages cannot be fetched
+     */
+    public void checkFetching() {
+        member.checkFetching();
     }
 
     /**

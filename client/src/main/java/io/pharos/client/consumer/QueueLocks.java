@@ -68,11 +68,13 @@ final class QueueLocks {
                         }
                         queue.locked = granted.contains(queue.id);
                         queue.lockedNanos = sentNanos;
+                        queue.lockFailure = null;
                     }
                     queues.forEach(this::ended);
                 },
                 failure -> {
                     context.failed("queue lock", failure);
+                    queues.forEach(queue -> queue.lockFailure = failure);
                     queues.forEach(this::ended);
                 });
     }

@@ -1,5 +1,6 @@
 package io.pharos.client.consumer;
 
+import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Heartbeats;
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
@@ -7,6 +8,7 @@ import io.pharos.protocol.broker.MessageQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Computes this member's share of one topic's queues. Call it under the consumer's lock. */
 final class Rebalancer {
@@ -21,6 +23,7 @@ final class Rebalancer {
     private boolean inFlight;
     private long lastNanos;
     private int failures;
+    private @Nullable PharosException lastFailure;
 
     Rebalancer(String topic, ConsumerContext context, Heartbeats heartbeats, Assignment assignment) {
         this.topic = topic;
@@ -36,6 +39,12 @@ final class Rebalancer {
         int extra = queues.size() % members.size();
         int first = index * each + Math.min(index, extra);
         return queues.subList(first, first + each + (index < extra ? 1 : 0));
+    }
+
+    /** Why the members are unknown; null if they are known. One failure does not count, because a restart causes it. */
+    @Nullable
+    PharosException failure() {
+        return failures > 1 ? lastFailure : null;
     }
 
     /** The members or the route may have changed. */
@@ -79,11 +88,13 @@ final class Rebalancer {
                     }
                     inFlight = false;
                     failures = 0;
+                    lastFailure = null;
                     assignment.assign(topic, allocate(context.route(topic).readable(), members, context.clientId));
                     runIfDue();
                 },
                 failure -> {
                     context.failed("member list request", failure);
+                    lastFailure = failure;
                     retryLater(address);
                 });
     }

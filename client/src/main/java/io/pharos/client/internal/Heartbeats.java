@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +36,9 @@ public final class Heartbeats {
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);
         boolean registered;
 
-        /** Whether its last heartbeat has failed. */
-        boolean hasFailed;
+        /** Why its last heartbeat failed; null if it succeeded. */
+        @Nullable
+        PharosException failure;
 
         long sentNanos;
     }
@@ -81,7 +84,7 @@ public final class Heartbeats {
         guard.when(
                 peer.last,
                 response -> {
-                    peer.hasFailed = false;
+                    peer.failure = null;
                     if (!peer.registered && !stopped) {
                         peer.registered = true;
                         onRegistered.run();
@@ -89,7 +92,7 @@ public final class Heartbeats {
                 },
                 failure -> {
                     peer.registered = false;
-                    peer.hasFailed = true;
+                    peer.failure = failure;
                     onFailure.accept(failure);
                 });
     }
@@ -98,10 +101,18 @@ public final class Heartbeats {
     public CompletableFuture<?> firstSent(Set<String> addresses) {
         return Futures.all(addresses.stream()
                         .map(peers::get)
-                        .filter(peer -> peer != null && !peer.registered && !peer.hasFailed)
+                        .filter(peer -> peer != null && !peer.registered && peer.failure == null)
                         .map(peer -> peer.last)
                         .toList())
                 .exceptionally(failure -> null);
+    }
+
+    /** The failures of the last heartbeat to each broker. */
+    public List<PharosException> failures() {
+        return peers.values().stream()
+                .map(peer -> peer.failure)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     public boolean isRegistered(String address) {

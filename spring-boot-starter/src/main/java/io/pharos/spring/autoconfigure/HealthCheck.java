@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Checks the servers of the application's topics, for the health indicators of both Boot releases. */
+/** Checks the servers of the application's topics and its listeners, for the health indicators of both Boot releases. */
 final class HealthCheck {
     private final PharosClient client;
     private final PharosProperties properties;
@@ -36,10 +36,15 @@ final class HealthCheck {
         details.put("listeners", states);
         try {
             client.checkConnection(topics);
-            return new Result("UP", details);
         } catch (PharosException failure) {
             details.put("error", String.valueOf(failure.getMessage()));
             return new Result("DOWN", details);
         }
+        Map<String, String> problems = listeners.problems();
+        problems.forEach((group, problem) -> {
+            states.put(group, "failing");
+            details.putIfAbsent("error", "the listener of group [" + group + "] cannot fetch messages: " + problem);
+        });
+        return new Result(problems.isEmpty() ? "UP" : "DOWN", details);
     }
 }

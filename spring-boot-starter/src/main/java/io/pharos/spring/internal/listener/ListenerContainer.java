@@ -18,11 +18,14 @@ final class ListenerContainer {
     private final ConsumerBuilder builder;
     private final ClientMetrics metrics;
 
-    /** Closes the running consumer; null while it is stopped. */
-    private volatile @Nullable Runnable closer;
+    /** Null while it is stopped. */
+    private volatile @Nullable Running running;
 
     /** Completes when all stopped consumers have finished their calls. */
     private volatile CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
+
+    /** What the container needs of either kind of consumer. */
+    private record Running(Runnable check, Runnable close) {}
 
     ListenerContainer(
             String name, ListenerSettings settings, ListenerMethod method, PharosClient client, ClientMetrics metrics) {
@@ -38,41 +41,64 @@ final class ListenerContainer {
             return;
         }
         try {
-            closer = settings.annotation.pop() ? startPopping() : startPulling();
+            running = settings.annotation.pop() ? startPopping() : startPulling();
         } catch (PharosException failure) {
             throw new IllegalStateException(name + " did not start: " + failure.getMessage(), failure);
         }
     }
 
-    private Runnable startPulling() {
+    private Running startPulling() {
         PushConsumer consumer = settings.annotation.ordered()
                 ? builder.listenToBatchesInOrder(settings.messagesPerCall, method)
                 : builder.listenToBatches(settings.messagesPerCall, method);
-        return consumer::close;
+        checkOrClose(consumer::checkFetching, consumer::close);
+        return new Running(consumer::checkFetching, consumer::close);
     }
 
-    private Runnable startPopping() {
+    private Running startPopping() {
         PopConsumer consumer = settings.annotation.ordered() ? builder.startPoppingInOrder() : builder.startPopping();
-        try {
-            consumer.checkFilters();
-        } catch (RuntimeException invalid) {
-            consumer.close();
-            throw invalid;
-        }
+        checkOrClose(consumer::checkFilters, consumer::close);
+        checkOrClose(consumer::checkFetching, consumer::close);
         PopLoop loop = new PopLoop(consumer, settings, new PopDelivery(consumer, settings, method, metrics));
         loop.start();
-        return loop::close;
+        return new Running(consumer::checkFetching, loop::close);
+    }
+
+    private static void checkOrClose(Runnable check, Runnable close) {
+        try {
+            check.run();
+        } catch (RuntimeException failure) {
+            close.run();
+            throw failure;
+        }
+    }
+
+    /** Why the running listener cannot fetch messages; null if it can, or is stopped. */
+    @Nullable
+    String problem() {
+        Running current = running;
+        if (current == null) {
+            return null;
+        }
+        try {
+            current.check.run();
+            return null;
+        } catch (PharosException | IllegalStateException failure) {
+            // A stop may have closed the consumer meanwhile.
+            return current.equals(running) ? String.valueOf(failure.getMessage()) : null;
+        }
     }
 
     void stop() {
         Runnable close;
         CompletableFuture<Void> closed = new CompletableFuture<>();
         synchronized (this) {
-            close = closer;
-            if (close == null) {
+            Running current = running;
+            if (current == null) {
                 return;
             }
-            closer = null;
+            close = current.close;
+            running = null;
             drained = CompletableFuture.allOf(drained, closed);
         }
         // Without the lock, because it waits for listener calls, which may call stop too.
@@ -96,6 +122,6 @@ final class ListenerContainer {
     }
 
     boolean isRunning() {
-        return closer != null;
+        return running != null;
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.springframework.beans.factory.DisposableBean;
@@ -70,6 +71,18 @@ public final class ListenerRegistry
                 .filter(ListenerContainer::isRunning)
                 .flatMap(container -> container.settings.topics.stream())
                 .toList();
+    }
+
+    /** By group, why running listeners cannot fetch messages. */
+    public Map<String, String> problems() {
+        Map<String, String> problems = new TreeMap<>();
+        containers.forEach((group, container) -> {
+            String problem = container.problem();
+            if (problem != null) {
+                problems.put(group, problem);
+            }
+        });
+        return problems;
     }
 
     @Override
