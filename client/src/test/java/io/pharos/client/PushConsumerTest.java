@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -203,5 +204,36 @@ class PushConsumerTest extends ClusterFixture {
 
         await().untilAsserted(() -> assertThat(seen).isEqualTo(numbers(1, 5)));
         assertThat(pollText(other, 4)).isEqualTo(numbers(1, 5));
+    }
+
+    @Test
+    void membersWithDifferentTopicsEachReceiveAllOfTheirOwn() {
+        List<String> topics = List.of(cluster.topic("Invoices", 4), cluster.topic("Parcels", 4));
+        List<PushConsumer> members = topics.stream()
+                .map(topic -> client.consumer("shared")
+                        .subscribe(topic)
+                        .maxRetries(1)
+                        .retryDelayLevel(1)
+                        .listen(message -> {
+                            seen.add(topic + " got " + message.topic() + message.text());
+                            if (message.text().equals("0")) {
+                                throw new IOException("on purpose");
+                            }
+                        }))
+                .toList();
+        // One of them gives up the retry queue, or never gets it.
+        await().until(() ->
+                members.stream().mapToInt(member -> member.assignment().size()).sum() == 9);
+        List<String> expected = new ArrayList<>();
+        for (String topic : topics) {
+            for (String body : numbers(0, 20)) {
+                producer.send(Message.of(topic, body));
+                expected.add(topic + " got " + topic + body);
+            }
+        }
+
+        // The owner of the retry queue must not acknowledge the other member's failed message.
+        assertThat(read("%DLQ%shared", 2)).map(ReceivedMessage::text).containsOnly("0");
+        await().untilAsserted(() -> assertThat(seen).hasSameElementsAs(expected));
     }
 }

@@ -88,13 +88,21 @@ public final class ClientHandlers {
     }
 
     private Reply members(GetConsumerListByGroup request) {
-        ByteBuffer ids = clients.idList(request.consumerGroup());
+        ByteBuffer ids = clients.idList(request.consumerGroup(), request.topic());
         if (ids == null) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
                     "no consumer for this group, " + Quoted.bounded(request.consumerGroup()));
         }
-        return new Reply(ResponseCode.SUCCESS, null, ExtFields.EMPTY, ids);
+        if (request.topic() == null) {
+            return new Reply(ResponseCode.SUCCESS, null, ExtFields.EMPTY, ids);
+        }
+        ConsumerGroup group = clients.group(request.consumerGroup());
+        List<String> differences = group == null ? List.of() : group.differences();
+        // The last sentence is about a member; the first may count messages, and so keeps changing.
+        String difference =
+                differences.isEmpty() ? GetConsumerListByGroup.NO_DIFFERENCE : differences.get(differences.size() - 1);
+        return new Reply(ResponseCode.SUCCESS, null, ExtFields.of(GetConsumerListByGroup.DIFFERENCE, difference), ids);
     }
 
     private Reply lock(LockQueues request, Exchange exchange) {

@@ -123,17 +123,20 @@ public final class Clients {
         return restored.subscribed(group, topic);
     }
 
-    /** Returns a group's client ids, including restored members, as a response body; null if there are none. */
+    /**
+     * Returns a group's client ids, including restored members, as a response body; null if there are none. With a topic,
+     * it leaves out the members that are known not to subscribe to it.
+     */
     @Nullable
-    ByteBuffer idList(String name) {
+    ByteBuffer idList(String name, @Nullable String topic) {
         ConsumerGroup group = memberships.group(name);
         Set<String> restoredIds = restored.ids(name);
-        if (restoredIds.isEmpty()) {
+        if (restoredIds.isEmpty() && (group == null || topic == null || !group.isMixed())) {
             return group == null ? null : group.idList();
         }
         Set<String> all = new TreeSet<>(restoredIds);
         if (group != null) {
-            all.addAll(group.clientIds());
+            all.addAll(topic == null || !group.isMixed() ? group.clientIds() : group.subscriberIds(topic));
         }
         return ByteBuffer.wrap(new GetConsumerListByGroup.Answer(List.copyOf(all)).encode());
     }

@@ -72,6 +72,14 @@ public final class ConsumerGroup {
         return ids;
     }
 
+    /** The client ids of the members that subscribe to a topic, or have not reported their subscriptions yet. */
+    List<String> subscriberIds(String topic) {
+        return members.values().stream()
+                .filter(member -> !member.complete() || member.subscriptions().containsKey(topic))
+                .map(Member::clientId)
+                .toList();
+    }
+
     /** The response body of GET_CONSUMER_LIST_BY_GROUP. */
     ByteBuffer idList() {
         ByteBuffer known = idList;

@@ -32,7 +32,7 @@ class RestoredMembersTest {
     }
 
     private List<String> listed() {
-        ByteBuffer body = Objects.requireNonNull(world.clients.idList("g"), "no members");
+        ByteBuffer body = Objects.requireNonNull(world.clients.idList("g", null), "no members");
         return GetConsumerListByGroup.Answer.decode(body).clientIds();
     }
 
@@ -110,7 +110,7 @@ class RestoredMembersTest {
         world.clients.unregister("b", null, "g", world.connect());
         assertThat(listed()).containsExactly("a");
         world.close(a);
-        assertThat(world.clients.idList("g")).isNull();
+        assertThat(world.clients.idList("g", null)).isNull();
     }
 
     @Test

@@ -47,6 +47,7 @@ final class GroupMember {
     final Inbox inbox;
     final Fetcher fetcher;
     final Assignment assignment;
+    final MixedSubscriptions mixed;
 
     private final Heartbeats heartbeats;
     private final Map<String, Rebalancer> rebalancers = new HashMap<>();
@@ -63,6 +64,7 @@ final class GroupMember {
         inbox = new Inbox(context);
         fetcher = new Fetcher(context, offsets, inbox);
         assignment = new Assignment(context, offsets, fetcher, inbox);
+        mixed = new MixedSubscriptions(context);
         HeartBeatBody body = new HeartBeatBody(
                 context.clientId,
                 new TreeSet<>(),
@@ -91,7 +93,7 @@ final class GroupMember {
     void start() {
         context.guard.run(() -> {
             for (String topic : context.settings.subscriptions().keySet()) {
-                rebalancers.put(topic, new Rebalancer(topic, context, heartbeats, assignment));
+                rebalancers.put(topic, new Rebalancer(topic, context, heartbeats, assignment, mixed));
                 watch(topic);
                 Route known = context.routes.get(topic);
                 if (known != null) {

@@ -215,6 +215,9 @@ public final class PushConsumer implements AutoCloseable {
         }
         Throwable failure;
         try {
+            for (ReceivedMessage message : messages) {
+                member.mixed.requireSubscribed(message);
+            }
             listener.onMessages(List.of(messages));
             failure = worker.timedOut ? timeout() : null;
         } catch (Throwable thrown) {

@@ -5,9 +5,9 @@ import io.pharos.client.internal.Heartbeats;
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.frame.Command;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Computes this member's share of one topic's queues. Call it under the consumer's lock. */
@@ -19,13 +19,28 @@ final class Rebalancer {
     private final ConsumerContext context;
     private final Heartbeats heartbeats;
     private final Assignment assignment;
+    private final MixedSubscriptions mixed;
     private boolean needed = true;
     private boolean inFlight;
     private long lastNanos;
     private int failures;
     private @Nullable PharosException lastFailure;
 
-    Rebalancer(String topic, ConsumerContext context, Heartbeats heartbeats, Assignment assignment) {
+    private record MemberList(List<String> ids, @Nullable String difference) {
+        static MemberList of(Command response) {
+            return new MemberList(
+                    GetConsumerListByGroup.Answer.decode(response.body()).clientIds(),
+                    response.ext().get(GetConsumerListByGroup.DIFFERENCE));
+        }
+    }
+
+    Rebalancer(
+            String topic,
+            ConsumerContext context,
+            Heartbeats heartbeats,
+            Assignment assignment,
+            MixedSubscriptions mixed) {
+        this.mixed = mixed;
         this.topic = topic;
         this.context = context;
         this.heartbeats = heartbeats;
@@ -74,14 +89,13 @@ final class Rebalancer {
 
     private void requestMembers(String address) {
         inFlight = true;
-        CompletableFuture<List<String>> request = context.rpc
-                .callChecked(
-                        address, new GetConsumerListByGroup(context.settings.group()), context.client.requestTimeout())
-                .thenApply(response ->
-                        GetConsumerListByGroup.Answer.decode(response.body()).clientIds());
+        GetConsumerListByGroup request = new GetConsumerListByGroup(context.settings.group(), topic);
         context.guard.when(
-                request,
-                members -> {
+                context.rpc
+                        .callChecked(address, request, context.client.requestTimeout())
+                        .thenApply(MemberList::of),
+                list -> {
+                    List<String> members = list.ids();
                     if (!members.contains(context.clientId)) {
                         retryLater(address);
                         return;
@@ -89,6 +103,7 @@ final class Rebalancer {
                     inFlight = false;
                     failures = 0;
                     lastFailure = null;
+                    mixed.membersListed(topic, address, members, list.difference());
                     assignment.assign(topic, allocate(context.route(topic).readable(), members, context.clientId));
                     runIfDue();
                 },

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.pharos.admin.internal.message.MessageTrace;
 import io.pharos.admin.internal.message.MessageTracer;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -56,6 +60,7 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** The Pharos client with Apache's clients and tools, on each kind of broker. Apache's brokers use Apache's name server. */
 @Tag(Tags.INTEGRATION)
@@ -302,6 +307,31 @@ class ClientCompatibilityTest {
         await().untilAsserted(() -> assertThat(admin.run(nameServer, "consumerProgress", "-g", "batched")
                         .out())
                 .containsPattern("Batched +a +0 +20 +20 "));
+    }
+
+    @Test
+    void membersWithDifferentTopicsBothLogIt() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.pharos.client.consumer.MixedSubscriptions");
+        AppenderBase<ILoggingEvent> errors = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getLevel().equals(Level.ERROR)) {
+                    seen.add(event.getFormattedMessage());
+                }
+            }
+        };
+        errors.start();
+        logger.addAppender(errors);
+        try {
+            client.consumer("shared").subscribe(topic("Invoices", 2)).listen(message -> {});
+            client.consumer("shared").subscribe(topic("Parcels", 2)).listen(message -> {});
+
+            await().until(() -> seen.size() >= 2);
+            assertThat(seen).allMatch(line -> line.contains("give each application its own group group=[shared]"));
+            assertThat(String.join("\n", seen)).contains("topic[Invoices]", "topic[Parcels]");
+        } finally {
+            logger.detachAppender(errors);
+        }
     }
 
     @Test

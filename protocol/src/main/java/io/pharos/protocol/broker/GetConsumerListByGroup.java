@@ -9,6 +9,7 @@ import io.pharos.protocol.json.Json;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * GET_CONSUMER_LIST_BY_GROUP (38): the ids of a group's members, which consumers use to rebalance.
@@ -17,14 +18,27 @@ import java.util.List;
  * {@code GetConsumerListByGroupRequestHeader} and {@code ConsumerManageProcessor}.
  *
  * @param consumerGroup not blank
+ * @param topic only Pharos reads it: it leaves out the members that do not subscribe to this topic, and adds the header
+ *     {@link #DIFFERENCE}; null for all members
  */
-public record GetConsumerListByGroup(String consumerGroup) implements Request {
+public record GetConsumerListByGroup(
+        String consumerGroup, @Nullable String topic) implements Request {
+    /** A header of the response that says how the members' subscriptions differ; {@link #NO_DIFFERENCE} if they agree. */
+    public static final String DIFFERENCE = "pharosDifference";
+
+    public static final String NO_DIFFERENCE = "none";
+
     public static final RequestSpec<GetConsumerListByGroup> SPEC =
             new RequestSpec<>(38, "GET_CONSUMER_LIST_BY_GROUP", GetConsumerListByGroup::decode);
 
+    /** Requests all members. */
+    public GetConsumerListByGroup(String consumerGroup) {
+        this(consumerGroup, null);
+    }
+
     private static GetConsumerListByGroup decode(Command command) {
         FieldReader fields = new FieldReader("GET_CONSUMER_LIST_BY_GROUP", command.ext());
-        return new GetConsumerListByGroup(fields.text("consumerGroup"));
+        return new GetConsumerListByGroup(fields.text("consumerGroup"), fields.optionalText("pharosTopic"));
     }
 
     @Override
@@ -34,7 +48,10 @@ public record GetConsumerListByGroup(String consumerGroup) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("consumerGroup", consumerGroup);
+        return ExtFields.builder()
+                .put("consumerGroup", consumerGroup)
+                .put("pharosTopic", topic)
+                .build();
     }
 
     /**
