@@ -22,6 +22,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.samples.clinic.Visits;
 
 class ListenerTest extends StarterFixture {
     static class Filtering {
@@ -331,5 +332,15 @@ class ListenerTest extends StarterFixture {
                     .allSatisfy(context ->
                             assertThat(context.getBean(Broadcast.class).seen).containsExactly("news")));
         }));
+    }
+
+    @Test
+    void listenerInAPackageOfSpringIsFound() {
+        send("checkup");
+        application
+                .withBean(Visits.class)
+                .run(context -> assertThat(context.getBean(Visits.class).first)
+                        .succeedsWithin(TIMEOUT)
+                        .isEqualTo("checkup"));
     }
 }

@@ -77,13 +77,8 @@ class StartupErrorsTest extends StarterFixture {
         void on(String text) {}
     }
 
-    static class TagsWithComma {
-        @PharosListener(topics = "t", group = "g", tags = "a, b")
-        void on(String text) {}
-    }
-
-    static class TagsWithOneBar {
-        @PharosListener(topics = "t", group = "g", tags = "a || b | c")
+    static class Tagged {
+        @PharosListener(topics = "${topic}", group = "${group}", tags = "${tags}", autoStartup = "${auto:}")
         void on(String text) {}
     }
 
@@ -119,8 +114,6 @@ class StartupErrorsTest extends StarterFixture {
                 arguments(LargePop.class, "use a number from 1 to 32"),
                 arguments(NoNumber.class, "concurrency is [many]"),
                 arguments(UnknownPlaceholder.class, "missing"),
-                arguments(TagsWithComma.class, "only '||' separates"),
-                arguments(TagsWithOneBar.class, "only '||' separates"),
                 arguments(UnknownBean.class, "Expression"),
                 arguments(TakesEnvelope.class, "or a ReceivedMessage"),
                 arguments(BadGroup.class, "group [a b]"));
@@ -147,6 +140,29 @@ class StartupErrorsTest extends StarterFixture {
                         .cause()
                         .hasMessageContaining("FilteredPop.on did not start")
                         .hasCauseInstanceOf(InvalidArgumentException.class));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a, b", "a;b", "a || b | c", "a && b", "a\uFF0Cb", "a\u3001b", "a OR b", "TAGS = 'a'", "a*", "a || *", "||"
+            })
+    void tagsInAnotherNotationAreRefusedWithTheRightForm(String tags) {
+        application
+                .withBean(Tagged.class)
+                .withPropertyValues("tags=" + tags)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("write \"paid || refunded\""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "a||b", "order created || order.paid-2", "a ||"})
+    void validTagsAndSpringsTruthValuesAreAccepted(String tags) {
+        application
+                .withBean(Tagged.class)
+                .withPropertyValues("tags=" + tags, "auto=off")
+                .run(context -> assertThat(
+                                context.getBean(PharosListenerRegistry.class).isRunning(group))
+                        .isFalse());
     }
 
     @Test

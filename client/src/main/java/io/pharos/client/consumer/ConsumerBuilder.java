@@ -5,6 +5,7 @@ import io.pharos.client.error.PharosException;
 import io.pharos.client.error.TopicNotFoundException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.TagExpressions;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.Subscription;
@@ -16,6 +17,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Settings of a consumer. Not thread-safe. Invalid values throw {@link InvalidArgumentException}.
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * throw {@link TopicNotFoundException} for a missing topic, and another {@link PharosException} when it cannot join.
  */
 public final class ConsumerBuilder {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsumerBuilder.class);
     private static final int DEFAULT_RETRIES = 16;
     private static final int MAX_BATCH_SIZE = 10_000;
 
@@ -65,6 +69,10 @@ public final class ConsumerBuilder {
 
     /** Subscribes to the messages with one of some tags, written {@code "paid || shipped"}. */
     public ConsumerBuilder subscribe(String topic, String tags) {
+        String doubt = TagExpressions.doubtAbout(tags);
+        if (doubt != null) {
+            LOG.warn("doubtful subscription group=[{}] reason=[{}]", group, doubt);
+        }
         return add(
                 topic,
                 name -> Subscription.toTags(name, tags.trim(), context.clock().wallMillis()));

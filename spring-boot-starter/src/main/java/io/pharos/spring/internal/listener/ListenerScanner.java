@@ -26,6 +26,7 @@ import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.util.Assert;
@@ -92,7 +93,8 @@ public final class ListenerScanner {
     }
 
     private static Map<Method, PharosListener> listenersOf(String beanName, Class<?> type) {
-        return type.getName().startsWith("org.springframework.") || ScopedProxyUtils.isScopedTarget(beanName)
+        return !AnnotationUtils.isCandidateClass(type, PharosListener.class)
+                        || ScopedProxyUtils.isScopedTarget(beanName)
                 ? Map.of()
                 : annotatedMethods(ClassUtils.getUserClass(type));
     }

@@ -4,12 +4,16 @@ import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.internal.Arguments;
+import io.pharos.client.internal.TagExpressions;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.spring.PharosListener;
 import io.pharos.spring.internal.PharosProperties;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.util.Assert;
 
 /** The attributes of one {@link PharosListener}, with placeholders and defaults resolved. Immutable. */
@@ -57,10 +61,8 @@ final class ListenerSettings {
         Arguments.duration("pharos.listener.pop-invisible-time", defaults.popInvisibleTime());
         Assert.isTrue(annotation.batch() || size.isEmpty(), "maxBatchSize needs a batch listener; set batch = true");
         Assert.isTrue(!topics.isEmpty(), "it has no topic; set topics");
-        Assert.isTrue(
-                !tags.contains(",") && !tags.replace("||", "").contains("|"),
-                "tags is [" + tags + "], but only '||' separates tags, so messages would be skipped; for a tag that"
-                        + " contains ',' or '|', use the filter TAGS = '...'");
+        String mistake = TagExpressions.mistakeIn(tags);
+        Assert.isTrue(mistake == null, String.valueOf(mistake));
         Assert.isTrue(
                 tags.isEmpty() || filter.isEmpty(),
                 "tags and filter cannot be combined; add TAGS = '...' to the filter instead");
@@ -78,8 +80,12 @@ final class ListenerSettings {
     }
 
     private static boolean flag(String name, String text, boolean fallback) {
-        Assert.isTrue(text.matches("(?i)|true|false"), name + " is [" + text + "]; use true or false");
-        return text.isEmpty() ? fallback : Boolean.parseBoolean(text);
+        try {
+            return Objects.requireNonNullElse(
+                    DefaultConversionService.getSharedInstance().convert(text, Boolean.class), fallback);
+        } catch (ConversionException invalid) {
+            throw new IllegalArgumentException(name + " is [" + text + "]; use true or false", invalid);
+        }
     }
 
     /** Returns a builder with these settings. The client checks the names here. */
