@@ -343,4 +343,34 @@ class ListenerTest extends StarterFixture {
                         .succeedsWithin(TIMEOUT)
                         .isEqualTo("checkup"));
     }
+
+    static class Switched {
+        final List<String> seen = new CopyOnWriteArrayList<>();
+
+        @PharosListener(topics = "${topic}", group = "${group}", autoStartup = "false")
+        void started(String text) {
+            seen.add(text);
+        }
+
+        @PharosListener(topics = "${topic}", group = "${group}-stopped")
+        void stopped(String text) {}
+    }
+
+    @Test
+    void restartOfTheContextKeepsWhatTheApplicationHasStartedAndStopped() {
+        application.withBean(Switched.class).run(context -> {
+            PharosListenerRegistry registry = context.getBean(PharosListenerRegistry.class);
+            registry.start(group);
+            registry.stop(group + "-stopped");
+
+            context.stop();
+            assertThat(registry.isRunning(group)).isFalse();
+            context.start();
+
+            assertThat(registry.isRunning(group + "-stopped")).isFalse();
+            send("again");
+            await().untilAsserted(() ->
+                    assertThat(context.getBean(Switched.class).seen).containsExactly("again"));
+        });
+    }
 }

@@ -14,6 +14,9 @@ final class ListenerContainer {
     final String name;
     final ListenerSettings settings;
 
+    /** Whether it runs while the context does: {@code autoStartup}, until the application starts or stops it. */
+    volatile boolean enabled;
+
     private final ListenerMethod method;
     private final ConsumerBuilder builder;
     private final ClientMetrics metrics;
@@ -33,6 +36,7 @@ final class ListenerContainer {
         this.settings = settings;
         this.method = method;
         this.metrics = metrics;
+        enabled = settings.autoStartup;
         builder = settings.builder(client);
     }
 

@@ -39,9 +39,7 @@ public final class ListenerRegistry
         try {
             found.forEach(this::add);
             if (started) {
-                found.stream()
-                        .filter(container -> container.settings.autoStartup)
-                        .forEach(ListenerContainer::start);
+                found.stream().filter(container -> container.enabled).forEach(ListenerContainer::start);
             }
         } catch (RuntimeException failure) {
             for (ListenerContainer container : found) {
@@ -87,7 +85,15 @@ public final class ListenerRegistry
 
     @Override
     public void start(String group) {
-        container(group).start();
+        ListenerContainer container = container(group);
+        // Set first, because the listener may stop itself before its start returns.
+        container.enabled = true;
+        try {
+            container.start();
+        } catch (RuntimeException failure) {
+            container.enabled = false;
+            throw failure;
+        }
     }
 
     @Override
@@ -95,9 +101,7 @@ public final class ListenerRegistry
         // Set first, because a running listener may create a lazy bean that has further ones.
         started = true;
         try {
-            containers.values().stream()
-                    .filter(container -> container.settings.autoStartup)
-                    .forEach(ListenerContainer::start);
+            containers.values().stream().filter(container -> container.enabled).forEach(ListenerContainer::start);
         } catch (RuntimeException failure) {
             stop();
             throw failure;
@@ -106,7 +110,9 @@ public final class ListenerRegistry
 
     @Override
     public void stop(String group) {
-        container(group).stop();
+        ListenerContainer container = container(group);
+        container.enabled = false;
+        container.stop();
     }
 
     /** Stops all listeners at once, so that their close timeouts do not add up. */
