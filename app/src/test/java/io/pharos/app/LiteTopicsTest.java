@@ -117,7 +117,8 @@ class LiteTopicsTest {
                 assertThat(message.text()).isEqualTo("" + offset);
                 assertThat(message.liteOffset()).hasValue(offset);
                 assertThat(message.retries()).isZero();
-                assertThat(message.properties()).containsOnlyKeys("IDEMPOTENCY_KEY");
+                assertThat(message.properties()).isEmpty();
+                assertThat(message.idempotencyKey()).isPresent();
                 consumer.ack(popped);
                 received++;
             }

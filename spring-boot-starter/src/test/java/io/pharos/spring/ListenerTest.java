@@ -145,10 +145,16 @@ class ListenerTest extends StarterFixture {
             template.send(Message.of(deduplicated, "desk")
                     .withProperty("region", "us")
                     .withPropertiesOf(order));
+            Message byHand = Message.of(deduplicated, "order");
+            for (Map.Entry<String, String> property : order.properties().entrySet()) {
+                byHand = byHand.withProperty(property.getKey(), property.getValue());
+            }
+            template.send(byHand);
 
-            assertThat(read(deduplicated, 3).subList(1, 3))
+            assertThat(order.idempotencyKey()).hasValue("42");
+            assertThat(read(deduplicated, 4).subList(1, 4))
                     .map(ReceivedMessage::properties)
-                    .containsExactly(Map.of("region", "eu"), Map.of("region", "us"));
+                    .containsExactly(Map.of("region", "eu"), Map.of("region", "us"), Map.of("region", "eu"));
         });
     }
 

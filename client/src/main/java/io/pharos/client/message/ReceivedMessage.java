@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.client.error.CorruptMessageException;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
@@ -61,14 +62,20 @@ public interface ReceivedMessage {
     Map<String, String> allProperties();
 
     /**
-     * The application's properties, including the idempotency key and the priority. To pass them on to a new message, use
-     * {@link Message#withPropertiesOf}.
+     * The application's properties, including the priority. It leaves out the {@link #idempotencyKey}, which would make
+     * a new message with a copy of them a duplicate. To pass them on, use {@link Message#withPropertiesOf}.
      */
     default Map<String, String> properties() {
         Map<String, String> own = new LinkedHashMap<>(allProperties());
         own.keySet().removeAll(SystemProperties.NAMES);
         own.keySet().removeAll(SystemProperties.ADDED);
+        own.remove(Deduplication.IDEMPOTENCY_KEY);
         return Collections.unmodifiableMap(own);
+    }
+
+    /** The idempotency key that it was sent with. */
+    default Optional<String> idempotencyKey() {
+        return property(Deduplication.IDEMPOTENCY_KEY);
     }
 
     /** The tag that it was sent with. */

@@ -1,6 +1,5 @@
 package io.pharos.client.message;
 
-import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import java.util.Set;
@@ -47,8 +46,7 @@ final class SystemProperties {
             LiteTopics.OFFSET);
 
     /** Applications see these, but they describe one message and not those that are made from it. */
-    static final Set<String> NOT_INHERITED =
-            Set.of(Deduplication.IDEMPOTENCY_KEY, Priorities.PROPERTY, ReceivedMessage.FAILURE_CAUSE);
+    static final Set<String> NOT_INHERITED = Set.of(Priorities.PROPERTY, ReceivedMessage.FAILURE_CAUSE);
 
     private SystemProperties() {}
 }

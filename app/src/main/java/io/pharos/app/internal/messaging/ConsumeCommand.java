@@ -15,11 +15,13 @@ import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.extension.Deduplication;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -189,6 +191,8 @@ public final class ConsumeCommand extends MessagingCommand {
         boolean isText = Arrays.equals(text.getBytes(UTF_8), body);
         String encoded = isText ? text : Base64.getEncoder().encodeToString(body);
         if (output().isJson()) {
+            Map<String, String> properties = new LinkedHashMap<>(message.properties());
+            message.idempotencyKey().ifPresent(key -> properties.put(Deduplication.IDEMPOTENCY_KEY, key));
             output().json(new Printed(
                     message.messageId(),
                     message.topic(),
@@ -198,7 +202,7 @@ public final class ConsumeCommand extends MessagingCommand {
                     message.storeTime(),
                     message.tag().orElse(null),
                     message.keys(),
-                    message.properties(),
+                    properties,
                     isText ? "utf-8" : "base64",
                     encoded));
         } else {
