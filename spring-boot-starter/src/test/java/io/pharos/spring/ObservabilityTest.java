@@ -10,6 +10,8 @@ import io.pharos.junit.PharosExtension;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -84,11 +86,18 @@ class ObservabilityTest extends StarterFixture {
                 });
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, true, 0", "off, on, 0", "NO, '', 0", "0, 1, 0", "'', off, 0", "on, off, 1", "'', '', 1"})
+    void healthIndicatorFollowsBootsTruthValues(String own, String defaults, int indicators) {
+        application
+                .withPropertyValues(
+                        "management.health.pharos.enabled=" + own, "management.health.defaults.enabled=" + defaults)
+                .run(context -> assertThat(context.getBeansOfType(HealthIndicator.class))
+                        .hasSize(indicators));
+    }
+
     @Test
     void healthAndMetricsAreOptional() {
-        application
-                .withPropertyValues("management.health.pharos.enabled=false")
-                .run(context -> assertThat(context).doesNotHaveBean(HealthIndicator.class));
         application
                 .withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterRegistry.class))
                 .run(context -> assertThat(context)

@@ -9,12 +9,19 @@ import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.testkit.TestPorts;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.scheduling.annotation.Async;
 
 /** A mistake fails the startup, with its cause and a remedy. */
@@ -145,7 +152,17 @@ class StartupErrorsTest extends StarterFixture {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "a, b", "a;b", "a || b | c", "a && b", "a\uFF0Cb", "a\u3001b", "a OR b", "TAGS = 'a'", "a*", "a || *", "||"
+                "a, b",
+                "a;b",
+                "a || b | c",
+                "a && b",
+                "a\uFF0Cb",
+                "a\u3001b",
+                "a OR b",
+                "TAGS = 'a'",
+                "a*",
+                "a || *",
+                "||"
             })
     void tagsInAnotherNotationAreRefusedWithTheRightForm(String tags) {
         application
@@ -181,6 +198,12 @@ class StartupErrorsTest extends StarterFixture {
         "pharos.tls-key=key.pem, set both or neither",
         "pharos.tls-verify-host-name=true, set pharos.tls-ca too",
         "pharos.tls-ca=missing.pem, 'pharos.tls-ca is [missing.pem], which cannot be read'",
+        "pharos.tls-ca=classpath:missing.pem, 'pharos.tls-ca is [classpath:missing.pem], which cannot be read'",
+        "pharos.request-timeout=3, write 3s or 3ms",
+        "pharos.listener.pop-invisible-time=60, write 60s or 60ms",
+        "pharos.listener.prefetch-size=32, write 32MB or 32B",
+        "pharos.listener.close-timeout=soon, pharos.listener.close-timeout",
+        "pharos.listener.missing-topics-fatal=maybe, pharos.listener.missing-topics-fatal",
         "pharos.producer.transaction-topics=t, no bean is a TransactionChecker",
         "pharos.listener.concurrency=0, use a number from 1 to 1000",
         "pharos.listener.pop-retry-delay=-1s, pharos.listener.pop-retry-delay must be from 1 ms",
@@ -191,6 +214,44 @@ class StartupErrorsTest extends StarterFixture {
                 .withBean(Valid.class)
                 .withPropertyValues(property)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PHAROS_TLS_CA_FILE", "PHAROS_TLS_ENABLED", "PHAROS_SSL_CA", "PHAROS_ACCESS_KEY_ID"})
+    void misspeltSecurityVariableIsNamed(String name) {
+        withVariables(Map.of(name, "x"))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name + " is not a property"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pharos.tls-cafile", "pharos.tls.ca"})
+    void misspeltSecuritySystemPropertyIsNamed(String name) {
+        application
+                .withSystemProperties(name + "=x")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name + " is not a property"));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void otherUnknownVariablesAreLoggedAndValidOnesAreNot(CapturedOutput output) {
+        withVariables(Map.of(
+                        "PHAROS_LISTENER_RETRIES", "3",
+                        "PHAROS_SERVICE_HOST", "10.0.0.1",
+                        "PHAROS_TLS_KEY_PASSWORD", "for the servers",
+                        "PHAROS_TLS_VERIFY_HOST_NAME", "off",
+                        "PHAROS_LISTENER_CLOSETIMEOUT", "30000",
+                        "PHAROS_HEALTH_TOPICS_0", "t"))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).contains("names=[PHAROS_LISTENER_RETRIES, PHAROS_SERVICE_HOST");
+        assertThat(output).doesNotContain("PHAROS_TLS", "CLOSETIMEOUT", "PHAROS_HEALTH");
+    }
+
+    private ApplicationContextRunner withVariables(Map<String, Object> variables) {
+        String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        return application.withInitializer(context -> context.getEnvironment()
+                .getPropertySources()
+                .replace(name, new SystemEnvironmentPropertySource(name, variables)));
     }
 
     @Test

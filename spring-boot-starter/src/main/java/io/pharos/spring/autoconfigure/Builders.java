@@ -6,8 +6,6 @@ import io.pharos.client.producer.ProducerBuilder;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.remoting.TlsClientConfig;
 import io.pharos.spring.internal.PharosProperties;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
@@ -18,7 +16,7 @@ final class Builders {
 
     private Builders() {}
 
-    static ClientBuilder client(PharosProperties properties, String applicationName) {
+    static ClientBuilder client(PharosProperties properties, String applicationName, PemFiles files) {
         ClientBuilder builder = PharosClient.builder(String.join(";", properties.nameServer()))
                 .namespace(text(properties.namespace()))
                 .requestTimeout(properties.requestTimeout());
@@ -37,11 +35,11 @@ final class Builders {
         if (!accessKey.isEmpty()) {
             builder.credentials(accessKey, secretKey);
         }
-        applyTls(builder, properties);
+        applyTls(builder, properties, files);
         return builder;
     }
 
-    private static void applyTls(ClientBuilder builder, PharosProperties properties) {
+    private static void applyTls(ClientBuilder builder, PharosProperties properties, PemFiles files) {
         String authorities = text(properties.tlsCa());
         String certificate = text(properties.tlsCertificate());
         String key = text(properties.tlsKey());
@@ -54,9 +52,10 @@ final class Builders {
                     "a TLS property is set, but TLS is off; set pharos.tls-ca too");
             return;
         }
-        TlsClientConfig tls = TlsClientConfig.trusting(file("pharos.tls-ca", authorities));
+        TlsClientConfig tls = TlsClientConfig.trusting(files.resolve("pharos.tls-ca", authorities));
         if (!key.isEmpty()) {
-            tls = tls.withCertificate(file("pharos.tls-certificate", certificate), file("pharos.tls-key", key));
+            tls = tls.withCertificate(
+                    files.resolve("pharos.tls-certificate", certificate), files.resolve("pharos.tls-key", key));
         }
         builder.tls(properties.tlsVerifyHostName() ? tls.verifyingHostName() : tls);
     }
@@ -87,12 +86,6 @@ final class Builders {
                 "brokers cannot reach the TransactionChecker bean; set pharos.producer.group to a name that only this"
                         + " application uses, and list the topics in pharos.producer.transaction-topics");
         return builder.transactionChecker(checker, topics);
-    }
-
-    private static Path file(String property, String value) {
-        Path path = Path.of(value);
-        Assert.state(Files.isReadable(path), property + " is [" + value + "], which cannot be read; name a PEM file");
-        return path;
     }
 
     private static String text(@Nullable String value) {

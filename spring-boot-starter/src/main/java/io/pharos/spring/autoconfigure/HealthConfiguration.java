@@ -4,18 +4,35 @@ import io.pharos.client.PharosClient;
 import io.pharos.spring.internal.PharosProperties;
 import io.pharos.spring.internal.listener.ListenerRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Adds the health indicator {@code pharos}. Boot 3 and 4 have its types and its condition in different packages. */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnExpression("${management.health.pharos.enabled:${management.health.defaults.enabled:true}}")
+@Conditional(HealthConfiguration.Enabled.class)
 final class HealthConfiguration {
     private static final String NAME = "pharosHealthIndicator";
+
+    /** Reads the properties as Boot does for its own indicators. */
+    static final class Enabled implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            Environment environment = context.getEnvironment();
+            Boolean own = environment.getProperty("management.health.pharos.enabled", Boolean.class);
+            return own != null
+                    ? own
+                    : !Boolean.FALSE.equals(
+                            environment.getProperty("management.health.defaults.enabled", Boolean.class));
+        }
+    }
 
     @Bean
     HealthCheck pharosHealthCheck(PharosClient client, PharosProperties properties, ListenerRegistry listeners) {

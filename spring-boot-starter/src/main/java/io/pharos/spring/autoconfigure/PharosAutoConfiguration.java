@@ -20,23 +20,29 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.io.ResourceLoader;
 
 /** Creates the client, producer, template and listeners. An application's own bean replaces any of the first three. */
 @AutoConfiguration
 @EnableConfigurationProperties(PharosProperties.class)
 @Import({JsonConfiguration.class, MetricsConfiguration.class, HealthConfiguration.class})
 public final class PharosAutoConfiguration {
-    PharosAutoConfiguration() {}
+    PharosAutoConfiguration(ConfigurableEnvironment environment) {
+        PropertyCheck.run(environment);
+    }
 
     @Bean
     @ConditionalOnMissingBean
     PharosClient pharosClient(
             PharosProperties properties,
             Environment environment,
+            ResourceLoader resources,
             ObjectProvider<ClientMetrics> metrics,
             ObjectProvider<PharosClientCustomizer> customizers) {
-        ClientBuilder builder = Builders.client(properties, environment.getProperty("spring.application.name", ""));
+        ClientBuilder builder = Builders.client(
+                properties, environment.getProperty("spring.application.name", ""), new PemFiles(resources));
         metrics.ifAvailable(builder::metrics);
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.connect();

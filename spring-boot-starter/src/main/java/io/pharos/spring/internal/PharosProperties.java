@@ -16,7 +16,7 @@ import org.springframework.util.unit.DataSize;
  * @param namespace Prefix of all topics and groups.
  * @param accessKey User that signs each request.
  * @param secretKey Secret of that user.
- * @param tlsCa PEM file with the trusted certificate authorities. Turns on TLS.
+ * @param tlsCa PEM file with the trusted certificate authorities, as a path or a classpath: location. Turns on TLS.
  * @param tlsCertificate PEM file with the client's certificate, for mutual TLS.
  * @param tlsKey PEM file with the client's private key, for mutual TLS.
  * @param tlsVerifyHostName Whether a server's certificate must name its host.
