@@ -12,8 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
-import net.jpountz.lz4.LZ4FrameInputStream;
-import net.jpountz.lz4.LZ4FrameOutputStream;
 
 /** Compresses and decompresses bodies, selected by the system flag of the message. */
 public final class BodyCodec {
@@ -27,6 +25,9 @@ public final class BodyCodec {
     private BodyCodec() {}
 
     public static byte[] compress(int sysFlag, byte[] body) {
+        if (sysFlag == LZ4) {
+            return copyOf(Lz4Frames.compress(ByteBuffer.wrap(body)));
+        }
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 2);
         try (OutputStream out = compressor(sysFlag, compressed)) {
             out.write(body);
@@ -69,6 +70,9 @@ public final class BodyCodec {
 
     /** Throws if the body is corrupt, or has more than {@code maxBytes}. */
     public static byte[] decompress(int sysFlag, byte[] stored, int maxBytes) throws IOException {
+        if ((sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION)) == LZ4) {
+            return Lz4Frames.decompress(stored, maxBytes);
+        }
         try (InputStream in = decompressor(sysFlag, new ByteArrayInputStream(stored))) {
             byte[] body = in.readNBytes(maxBytes);
             if (in.read() >= 0) {
@@ -82,7 +86,6 @@ public final class BodyCodec {
 
     private static OutputStream compressor(int sysFlag, OutputStream out) throws IOException {
         return switch (sysFlag) {
-            case LZ4 -> new LZ4FrameOutputStream(out, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB);
             case ZSTD -> new ZstdOutputStream(out);
             default -> new DeflaterOutputStream(out);
         };
@@ -90,7 +93,6 @@ public final class BodyCodec {
 
     private static InputStream decompressor(int sysFlag, InputStream in) throws IOException {
         return switch (sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION)) {
-            case LZ4 -> new LZ4FrameInputStream(in);
             case ZSTD -> new ZstdInputStream(in);
             case ZLIB, SysFlag.COMPRESSED -> new InflaterInputStream(in);
             default -> throw new IOException("unknown compression type in flags 0x" + Integer.toHexString(sysFlag));

@@ -1,15 +1,12 @@
 package io.pharos.protocol.internal.message;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import net.jpountz.lz4.LZ4Compressor;
-import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
-import net.jpountz.lz4.LZ4SafeDecompressor;
 
 /**
- * LZ4 frames from buffer to buffer. The library's streams copy each byte twice more and allocate whole blocks, which
- * costs more than the compression of a small batch.
+ * LZ4 frames from buffer to buffer. Streams would copy each byte twice more and allocate whole blocks, which costs more
+ * than the compression of a small batch.
  */
 final class Lz4Frames {
     /** The magic number, independent blocks of up to 256 KiB without checksums, and the checksum of these options. */
@@ -17,22 +14,20 @@ final class Lz4Frames {
 
     private static final int BLOCK_BYTES = 256 << 10;
     private static final int UNCOMPRESSED = Integer.MIN_VALUE;
-    private static final LZ4Compressor COMPRESSOR = LZ4Factory.fastestInstance().fastCompressor();
-    private static final LZ4SafeDecompressor DECOMPRESSOR =
-            LZ4Factory.fastestInstance().safeDecompressor();
+    private static final Lz4Blocks BLOCKS = Lz4Blocks.fastest();
 
     private Lz4Frames() {}
 
     static ByteBuffer compress(ByteBuffer content) {
         int blocks = content.remaining() / BLOCK_BYTES + 1;
-        int maxBlock = COMPRESSOR.maxCompressedLength(Math.min(BLOCK_BYTES, content.remaining()));
+        int maxBlock = Lz4Blocks.maxBlockBytes(Math.min(BLOCK_BYTES, content.remaining()));
         int capacity = HEADER.length + content.remaining() + (blocks + 1) * Integer.BYTES + maxBlock / 128 + 32;
         ByteBuffer frame =
                 ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN).put(HEADER);
         for (int at = content.position(); at < content.limit(); at += BLOCK_BYTES) {
             int length = Math.min(BLOCK_BYTES, content.limit() - at);
             int blockAt = frame.position() + Integer.BYTES;
-            int stored = COMPRESSOR.compress(content, at, length, frame, blockAt, capacity - blockAt);
+            int stored = BLOCKS.compress(content, at, length, frame, blockAt);
             if (stored < length) {
                 frame.putInt(stored).position(blockAt + stored);
             } else {
@@ -40,6 +35,11 @@ final class Lz4Frames {
             }
         }
         return frame.putInt(0).flip().order(ByteOrder.BIG_ENDIAN);
+    }
+
+    /** Reads frames with any options. Throws if they are corrupt, or have more than {@code maxBytes}. */
+    static byte[] decompress(byte[] stored, int maxBytes) throws IOException {
+        return Lz4FrameReader.read(BLOCKS, stored, maxBytes);
     }
 
     /** Fills the target. Returns false unless the frame has the options of {@link #compress} and exactly that size. */
@@ -63,8 +63,8 @@ final class Lz4Frames {
                 filled += length;
             } else {
                 try {
-                    filled += DECOMPRESSOR.decompress(frame, at, length, target, filled, room);
-                } catch (LZ4Exception corrupt) {
+                    filled += BLOCKS.decompress(frame, at, length, target, filled, room);
+                } catch (IOException corrupt) {
                     return false;
                 }
             }
