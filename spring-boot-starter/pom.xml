@@ -40,7 +40,13 @@
       <artifactId>spring-tx</artifactId>
       <version>${spring.version}</version>
     </dependency>
-    <!-- For an application without a JSON mapper of its own. -->
+    <!-- Gives every application the JSON mapper of its Boot release, which manages this version. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-json</artifactId>
+      <version>${spring-boot.version}</version>
+    </dependency>
+    <!-- Boot 4 does not bring Jackson 2, which pharos.use-jackson2 needs. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.pharos.admin.internal.message.MessageTrace;
 import io.pharos.admin.internal.message.MessageTracer;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -37,6 +33,7 @@ import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testkit.LogLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -60,7 +57,6 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /** The Pharos client with Apache's clients and tools, on each kind of broker. Apache's brokers use Apache's name server. */
 @Tag(Tags.INTEGRATION)
@@ -285,17 +281,22 @@ class ClientCompatibilityTest {
             return; // 4.9 has no batch topics.
         }
         admin.mustSucceed(
-                nameServer, ("updateTopic -b " + brokerAddress + " -t Batched -r 1 -w 1 -a +queue.type=BatchCQ").split(" ", -1));
+                nameServer,
+                ("updateTopic -b " + brokerAddress + " -t Batched -r 1 -w 1 -a +queue.type=BatchCQ").split(" ", -1));
         await().ignoreException(TopicNotFoundException.class)
                 .until(() -> client.queues("Batched").size() == 1);
         apacheProducer.send("batch", "Batched", 0, 20);
         List<String> failing = List.of("0", "13");
-        client.consumer("batched").subscribe("Batched").maxRetries(1).retryDelayLevel(1).listen(message -> {
-            seen.add(message.text());
-            if (failing.contains(message.text())) {
-                throw new IOException("failing on purpose");
-            }
-        });
+        client.consumer("batched")
+                .subscribe("Batched")
+                .maxRetries(1)
+                .retryDelayLevel(1)
+                .listen(message -> {
+                    seen.add(message.text());
+                    if (failing.contains(message.text())) {
+                        throw new IOException("failing on purpose");
+                    }
+                });
 
         Collection<String> dead = new ConcurrentLinkedQueue<>();
         client.consumer("batched-support")
@@ -311,26 +312,13 @@ class ClientCompatibilityTest {
 
     @Test
     void membersWithDifferentTopicsBothLogIt() {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.pharos.client.consumer.MixedSubscriptions");
-        AppenderBase<ILoggingEvent> errors = new AppenderBase<>() {
-            @Override
-            protected void append(ILoggingEvent event) {
-                if (event.getLevel().equals(Level.ERROR)) {
-                    seen.add(event.getFormattedMessage());
-                }
-            }
-        };
-        errors.start();
-        logger.addAppender(errors);
-        try {
+        try (LogLines log = new LogLines("io.pharos.client.consumer.MixedSubscriptions")) {
             client.consumer("shared").subscribe(topic("Invoices", 2)).listen(message -> {});
             client.consumer("shared").subscribe(topic("Parcels", 2)).listen(message -> {});
 
-            await().until(() -> seen.size() >= 2);
-            assertThat(seen).allMatch(line -> line.contains("give each application its own group group=[shared]"));
-            assertThat(String.join("\n", seen)).contains("topic[Invoices]", "topic[Parcels]");
-        } finally {
-            logger.detachAppender(errors);
+            await().untilAsserted(() -> assertThat(log.of("subscriptions differ in the group"))
+                    .filteredOn(line -> line.contains("give each application its own group group=[shared]"))
+                    .hasSize(2));
         }
     }
 

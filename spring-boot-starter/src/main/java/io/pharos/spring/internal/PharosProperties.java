@@ -21,6 +21,7 @@ import org.springframework.util.unit.DataSize;
  * @param tlsKey PEM file with the client's private key, for mutual TLS.
  * @param tlsVerifyHostName Whether a server's certificate must name its host.
  * @param requestTimeout Timeout of one request or connection attempt.
+ * @param useJackson2 Whether payloads are converted with Jackson 2, although Jackson 3 is present.
  */
 @ConfigurationProperties(prefix = "pharos", ignoreUnknownFields = false)
 public record PharosProperties(
@@ -34,6 +35,7 @@ public record PharosProperties(
         @Nullable String tlsKey,
         @DefaultValue("false") boolean tlsVerifyHostName,
         @DefaultValue("3s") Duration requestTimeout,
+        @DefaultValue("false") boolean useJackson2,
         @DefaultValue Producer producer,
         @DefaultValue Listener listener,
         @DefaultValue Health health) {

@@ -8,9 +8,11 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.time.Month;
 
 /** Converts with Jackson 2, which Spring Boot 3 uses. */
 public final class Jackson2Converter extends JsonConverter {
@@ -18,6 +20,10 @@ public final class Jackson2Converter extends JsonConverter {
 
     public Jackson2Converter(ObjectMapper template) {
         mapper = new Copy(template).deactivateDefaultTyping().setPolymorphicTypeValidator(new NoClassNames());
+        // A mapper that is set to write months as numbers reads them in its own way.
+        if (template.valueToTree(Month.MARCH).toString().contains("MARCH")) {
+            mapper.registerModule(new SimpleModule("pharos-months").setDeserializerModifier(new MonthNumbers()));
+        }
     }
 
     /** A mapper with Spring Boot's defaults, for an application that has none. */

@@ -1,9 +1,11 @@
 package io.pharos.spring.internal.json;
 
 import java.lang.reflect.Type;
+import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.DatabindContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
@@ -14,7 +16,11 @@ public final class Jackson3Converter extends JsonConverter {
     private final JsonMapper mapper;
 
     public Jackson3Converter(JsonMapper template) {
+        AnnotationIntrospector own = template.deserializationConfig().getAnnotationIntrospector();
         mapper = template.rebuild()
+                .annotationIntrospector(AnnotationIntrospector.pair(new Jackson2Names(own), own))
+                // Otherwise a final list with a getter is written, and then silently stays empty.
+                .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
                 .deactivateDefaultTyping()
                 .polymorphicTypeValidator(new NoClassNames())
                 .build();
