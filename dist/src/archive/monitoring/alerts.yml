@@ -240,6 +240,14 @@ groups:
           summary: "{{ $labels.instance }} keeps denying requests."
           runbook: docs/operations/monitoring.md#pharosrequestsdenied
 
+      - alert: PharosJobFailing
+        expr: pharos_failing_jobs > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A background job of {{ $labels.instance }} keeps failing."
+          runbook: docs/operations/monitoring.md#pharosjobfailing
+
       - alert: PharosTierFailing
         expr: pharos_tier_healthy == 0 or rate(pharos_tier_read_failures_total[2m]) > 0
         for: 5m

@@ -280,6 +280,18 @@ tests:
               runbook: docs/operations/monitoring.md#pharosrequestsdenied
   - interval: 1m
     input_series:
+      - {series: 'pharos_failing_jobs{job="pharos",instance="a"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: PharosJobFailing, eval_time: 20m}
+      - alertname: PharosJobFailing
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: A background job of a keeps failing.
+              runbook: docs/operations/monitoring.md#pharosjobfailing
+  - interval: 1m
+    input_series:
       - {series: 'pharos_tier_healthy{job="pharos",instance="a"}', values: 1x20 0x20}
     alert_rule_test:
       - {alertname: PharosTierFailing, eval_time: 20m}

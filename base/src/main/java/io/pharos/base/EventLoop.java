@@ -1,7 +1,11 @@
 package io.pharos.base;
 
+import io.pharos.base.internal.BackgroundJob;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -25,6 +29,7 @@ public final class EventLoop implements Executor, Scheduler, AutoCloseable {
 
     private final String name;
     private final ScheduledThreadPoolExecutor executor;
+    private final Set<BackgroundJob> periodic = ConcurrentHashMap.newKeySet();
 
     /**
      * Starts the loop.
@@ -84,8 +89,28 @@ public final class EventLoop implements Executor, Scheduler, AutoCloseable {
     @Override
     public Cancellation every(Duration period, Runnable task) {
         long nanos = period.toNanos();
-        ScheduledFuture<?> future = executor.scheduleWithFixedDelay(guarded(task), nanos, nanos, TimeUnit.NANOSECONDS);
-        return () -> future.cancel(false);
+        BackgroundJob job = new BackgroundJob("periodic task of thread " + name);
+        Runnable watched = () -> {
+            try {
+                task.run();
+                job.succeeded();
+            } catch (RuntimeException | Error failure) {
+                job.failed(failure);
+                throw failure;
+            }
+        };
+        ScheduledFuture<?> future =
+                executor.scheduleWithFixedDelay(guarded(watched), nanos, nanos, TimeUnit.NANOSECONDS);
+        periodic.add(job);
+        return () -> {
+            future.cancel(false);
+            periodic.remove(job);
+        };
+    }
+
+    /** One line for each periodic task whose last run has thrown, with the cause. */
+    public List<String> failingJobs() {
+        return BackgroundJob.failing(periodic.stream());
     }
 
     /** The number of queued tasks, including delayed ones. */

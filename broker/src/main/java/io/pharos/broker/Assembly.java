@@ -1,5 +1,6 @@
 package io.pharos.broker;
 
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.broker.feature.internal.Contributions;
@@ -42,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -67,6 +69,7 @@ final class Assembly implements Contributions {
     private final Deque<Supplier<Map<String, String>>> runtimeInfo = new ArrayDeque<>();
     private final List<ArrivalListener> arrivalListeners = new ArrayList<>();
     private final List<Consumer<Connection>> closeListeners = new ArrayList<>();
+    private final List<BackgroundJob> jobs = new CopyOnWriteArrayList<>();
     private final List<Task> recoveries = new ArrayList<>();
     private final List<Runnable> starts = new ArrayList<>();
     private final Map<StopStage, Deque<Consumer<StopReport>>> stops = new EnumMap<>(StopStage.class);
@@ -83,6 +86,17 @@ final class Assembly implements Contributions {
         sendStages = new SendStages(storage.state()::appendBatchUnapplied);
         observer = threads.metrics();
         add(storage);
+        runtimeInfo.push(() -> {
+            List<String> failing = failingJobs();
+            return failing.isEmpty() ? Map.of() : Map.of("pharosFailingJobs", String.join("\n", failing));
+        });
+    }
+
+    private List<String> failingJobs() {
+        List<String> failing = new ArrayList<>(storage.failingJobs());
+        failing.addAll(BackgroundJob.failing(jobs.stream()));
+        threads.loops().forEach(loop -> failing.addAll(loop.failingJobs()));
+        return failing;
     }
 
     <F extends Feature> F add(F feature) {
@@ -123,6 +137,11 @@ final class Assembly implements Contributions {
         BrokerIdentity identity = config.get().identity();
         BrokerMetrics brokerMetrics = new BrokerMetrics(threads.metrics(), identity.cluster(), identity.name());
         metrics.forEach(registration -> registration.accept(brokerMetrics));
+        threads.metrics()
+                .gauge(
+                        "pharos_failing_jobs",
+                        "Background jobs whose last run has failed.",
+                        () -> failingJobs().size());
         starts.forEach(Runnable::run);
     }
 
@@ -229,6 +248,11 @@ final class Assembly implements Contributions {
     @Override
     public void metrics(Consumer<BrokerMetrics> registration) {
         metrics.add(registration);
+    }
+
+    @Override
+    public void job(BackgroundJob job) {
+        jobs.add(job);
     }
 
     @Override

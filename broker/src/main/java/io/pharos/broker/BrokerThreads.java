@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,6 +156,24 @@ record BrokerThreads(
             LOG.warn("Prometheus exporter not started reason=[{}]", failure.getMessage());
             return null;
         }
+    }
+
+    Stream<EventLoop> loops() {
+        return Stream.concat(
+                Stream.of(
+                        timer,
+                        delaying,
+                        persistence,
+                        snapshots,
+                        popping,
+                        state,
+                        lite,
+                        retention,
+                        registration.loop(),
+                        replication.loop(),
+                        replication.roles(),
+                        replication.polling()),
+                Stream.ofNullable(tier.work()));
     }
 
     void registerBacklogMetrics() {

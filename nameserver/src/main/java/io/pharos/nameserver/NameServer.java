@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -179,6 +180,12 @@ public final class NameServer implements AutoCloseable {
 
     /** Starts the periodic tasks, the metrics and the health checks after all components exist. */
     private void startTasks(ConfigStore<LiveSettings> settings, boolean snapshotsEnabled, Clock clock) {
+        metrics.gauge(
+                "pharos_failing_jobs",
+                "Background jobs whose last run has failed.",
+                () -> Stream.of(writer, timer, snapshotLoop, fenceLoop)
+                        .mapToInt(loop -> loop.failingJobs().size())
+                        .sum());
         registerStateMetrics(snapshotsEnabled, clock);
         PeerSetup.start(settings, peers, fenceLoop);
 

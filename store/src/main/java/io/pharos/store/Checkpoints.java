@@ -1,6 +1,7 @@
 package io.pharos.store;
 
 import io.pharos.base.Clock;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.store.internal.file.Checkpoint;
 import io.pharos.store.internal.index.KeyIndex;
 import io.pharos.store.internal.log.CommitLog;
@@ -32,6 +33,7 @@ final class Checkpoints {
     private static final int EARLY_CHECKPOINT_SEGMENTS = 6;
 
     private final StoreSettings settings;
+    private final BackgroundJob job = new BackgroundJob("checkpoint");
     private final CommitLog log;
     private final Queues queues;
     private final Manifest manifest;
@@ -158,11 +160,17 @@ final class Checkpoints {
                     .write(settings.root().resolve("checkpoint"));
             last = position;
             isComplete = position == durable;
+            job.succeeded();
             return true;
         } catch (IOException failure) {
+            job.failed(failure);
             LOG.error("checkpoint failed, recovery after a crash will take longer", failure);
             return false;
         }
+    }
+
+    BackgroundJob job() {
+        return job;
     }
 
     /** Returns the last mark at or before a position. */

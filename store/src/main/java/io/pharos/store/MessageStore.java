@@ -377,6 +377,11 @@ public final class MessageStore implements AutoCloseable {
         return search.in(opened.keys(), batchPolicy.isBatched(query.topic()));
     }
 
+    /** One line for each background job whose last run has failed, with the cause. Not part of the public API. */
+    public List<String> failingJobs() {
+        return lifecycle.failingJobs();
+    }
+
     /** Why messages are rejected at present, and what to do; empty if they are accepted. */
     public Optional<StoreRefused> refusal() {
         return Optional.ofNullable(writer.refusal());

@@ -1,5 +1,6 @@
 package io.pharos.store;
 
+import io.pharos.base.internal.BackgroundJob;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,14 +11,15 @@ final class RepeatedWork implements Runnable {
 
     private final String failureMessage;
     private final Work work;
-    private boolean failed;
+    private final BackgroundJob job;
 
     /**
      * Creates the task.
      *
      * @param failureMessage the log message for a failure
      */
-    RepeatedWork(String failureMessage, Work work) {
+    RepeatedWork(BackgroundJob job, String failureMessage, Work work) {
+        this.job = job;
         this.failureMessage = failureMessage;
         this.work = work;
     }
@@ -31,12 +33,11 @@ final class RepeatedWork implements Runnable {
     public void run() {
         try {
             work.run();
-            failed = false;
+            job.succeeded();
         } catch (IOException failure) {
-            if (!failed) {
+            if (job.failed(failure)) {
                 LOG.error(failureMessage, failure);
             }
-            failed = true;
         }
     }
 }

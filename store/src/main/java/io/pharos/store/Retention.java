@@ -2,6 +2,7 @@ package io.pharos.store;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.file.FileDeleter;
@@ -93,7 +94,7 @@ final class Retention {
     private boolean warnedUncovered;
 
     /** Whether the failure to delete the first segment was logged. */
-    private boolean failing;
+    private final BackgroundJob job = new BackgroundJob("deletion of expired segments");
 
     private volatile RetentionSettings settings;
     private volatile TopicExpiry expiry = TopicExpiry.NONE;
@@ -294,13 +295,12 @@ final class Retention {
             deleteDisplaced(cutoff);
             deleteFirst(checkpoints, cutoff);
             readFirstMillis();
-            failing = false;
+            job.succeeded();
         } catch (IOException failure) {
             // No later segment is deleted first, because the log directory would have a gap.
-            if (!failing) {
+            if (job.failed(failure)) {
                 LOG.error("deleting expired messages failed, retrying", failure);
             }
-            failing = true;
         }
         reclaim();
         try {
@@ -311,6 +311,10 @@ final class Retention {
             LOG.error(
                     "deleting expired consume queue entries failed, retrying with the next segment deletion", failure);
         }
+    }
+
+    BackgroundJob job() {
+        return job;
     }
 
     private void deleteDisplaced(Cutoff cutoff) {

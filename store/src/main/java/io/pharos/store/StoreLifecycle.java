@@ -3,12 +3,16 @@ package io.pharos.store;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.store.internal.file.StoreDirectory;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.recovery.StoreLoader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +39,8 @@ final class StoreLifecycle {
     private final @Nullable GroupCommit commit;
     private final EventLoop flushing = new EventLoop("store-flush");
     private final EventLoop indexing = new EventLoop("store-index");
+    private final BackgroundJob growing = new BackgroundJob("creation of the next segment");
+    private final BackgroundJob queueWrites = new BackgroundJob("consume queue write");
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile StoreSettings settings;
     private volatile boolean clean;
@@ -63,6 +69,14 @@ final class StoreLifecycle {
         return indexing;
     }
 
+    List<String> failingJobs() {
+        List<String> failing = new ArrayList<>(BackgroundJob.failing(
+                Stream.of(growing, queueWrites, opened.keys().job(), retention.job(), checkpoints.job())));
+        failing.addAll(flushing.failingJobs());
+        failing.addAll(indexing.failingJobs());
+        return failing;
+    }
+
     synchronized void start() {
         retention.checkDiskUsage();
         flushing.every(OVERDUE_PERIOD, () -> writer.tracker().expire(settings.syncTimeout()));
@@ -78,11 +92,13 @@ final class StoreLifecycle {
         // This task comes first. Otherwise a slow checkpoint could leave the writer to create the segment.
         indexing.every(
                 WRITE_PERIOD,
-                new RepeatedWork("creating the next commit log segment failed, retrying", log::growAhead));
+                new RepeatedWork(growing, "creating the next commit log segment failed, retrying", log::growAhead));
         indexing.every(
                 WRITE_PERIOD,
                 new RepeatedWork(
-                        "consume queue write failed, retrying; the entries stay in memory", checkpoints::write));
+                        queueWrites,
+                        "consume queue write failed, retrying; the entries stay in memory",
+                        checkpoints::write));
         indexing.every(WRITE_PERIOD, opened.keys()::work);
         indexing.every(WRITE_PERIOD, () -> retention.step(checkpoints));
         indexing.every(DISK_CHECK_PERIOD, retention::checkDiskUsage);

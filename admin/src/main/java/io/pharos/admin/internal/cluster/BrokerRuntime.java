@@ -3,6 +3,7 @@ package io.pharos.admin.internal.cluster;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.replication.Build;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -78,6 +79,11 @@ public record BrokerRuntime(KeyValues stats) {
     /** Why its disk accepts no sends, whatever its role; null if it does, or if the broker does not report that. */
     public @Nullable String storeProblem() {
         return stats.values().get("pharosStoreProblem");
+    }
+
+    /** Each background job whose last run has failed, with the cause; empty if the broker does not report them. */
+    public List<String> failingJobs() {
+        return stats.values().getOrDefault("pharosFailingJobs", "").lines().toList();
     }
 
     /** The corrupt messages that consumers have skipped since its start; 0 if the broker does not report them. */

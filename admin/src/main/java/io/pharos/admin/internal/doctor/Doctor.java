@@ -125,12 +125,13 @@ public final class Doctor {
         }
         try {
             KeyValues config = broker.config();
-            findings.addAll(store(broker.name(), broker.runtime(), config));
+            BrokerRuntime runtime = broker.runtime();
+            findings.addAll(store(broker.name(), runtime, config));
             findings.addAll(StorageChecks.examine(broker, config));
             String remedy = new ApacheFence(config.values()).isSet()
                     ? ReplicationChecks.finishMigration(broker.name())
                     : undrain(broker.name());
-            stopWrite(broker, fences)
+            stopWrite(broker, runtime, fences)
                     .ifPresent(problem -> findings.add(new Finding(Check.STOP_WRITE, broker.name(), problem, remedy)));
             findings.addAll(GroupChecks.examine(broker));
         } catch (AdminException failure) {
@@ -142,12 +143,13 @@ public final class Doctor {
         return findings;
     }
 
-    private Optional<String> stopWrite(BrokerClient broker, List<FenceAdmin.Fence> fences) {
+    private Optional<String> stopWrite(BrokerClient broker, BrokerRuntime runtime, List<FenceAdmin.Fence> fences) {
         int permission = broker.permission();
         if (!Permissions.canWrite(permission)) {
             return Optional.of("is read-only: brokerPermission=" + permission);
         }
-        if (fences.stream().anyMatch(fence -> fence.isOn(broker.name(), null))) {
+        // A fence and a full disk also make the routes read-only. Each has a finding with its own remedy.
+        if (runtime.storeProblem() != null || fences.stream().anyMatch(fence -> fence.isOn(broker.name(), null))) {
             return Optional.empty();
         }
         // On Apache RocketMQ's name server a stop-write shows only in the routes.
@@ -180,6 +182,12 @@ public final class Doctor {
                     "corrupt messages that consumers have skipped since its start: " + runtime.corruptMessages(),
                     "see their positions in the broker's log, and check or replace the disk"));
         }
+        runtime.failingJobs()
+                .forEach(job -> findings.add(new Finding(
+                        Check.STORAGE,
+                        subject,
+                        "a background job fails: " + job,
+                        "the broker retries it; see its log for the details, and check its disk")));
         return findings;
     }
 

@@ -38,4 +38,13 @@ class DiskCheckTest {
                         "80")));
         return Doctor.disk("b", new BrokerRuntime(values), values);
     }
+
+    @Test
+    void reportsEachFailingJob() {
+        KeyValues values = new KeyValues("b", new TreeMap<>(Map.of("pharosFailingJobs", "checkpoint: a\ntimers: b")));
+
+        assertThat(Doctor.store("b", new BrokerRuntime(values), values))
+                .map(Finding::problem)
+                .containsExactly("a background job fails: checkpoint: a", "a background job fails: timers: b");
+    }
 }

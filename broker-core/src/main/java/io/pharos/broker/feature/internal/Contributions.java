@@ -1,5 +1,6 @@
 package io.pharos.broker.feature.internal;
 
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.message.internal.SendStage;
 import io.pharos.broker.message.internal.SendStages;
@@ -83,6 +84,9 @@ public interface Contributions {
 
     /** Registers metrics, once the port is open. */
     void metrics(Consumer<BrokerMetrics> registration);
+
+    /** Shows the failures of a job that catches them. What a periodic task or scheduled work throws is shown anyway. */
+    void job(BackgroundJob job);
 
     /** Adds entries to the broker's runtime info. Later features are called first, on a thread that may block. */
     void runtimeInfo(Supplier<Map<String, String>> entries);

@@ -2,6 +2,7 @@ package io.pharos.broker.schedule.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.remoting.LogLimiter;
@@ -72,10 +73,16 @@ public final class WorkLoop implements MasterService {
         }
     }
 
+    /** One line for each work whose last step has failed, with the cause. */
+    public List<String> failingJobs() {
+        return running ? BackgroundJob.failing(handles.stream().map(handle -> handle.job)) : List.of();
+    }
+
     /** One work's place in the loop. */
     public final class Handle {
         private final String name;
         private final ScheduledWork work;
+        private final BackgroundJob job;
 
         // Guarded by this.
         private long dueMillis = ScheduledWork.IDLE;
@@ -85,6 +92,7 @@ public final class WorkLoop implements MasterService {
         private Handle(String name, ScheduledWork work) {
             this.name = name;
             this.work = work;
+            job = new BackgroundJob(name);
         }
 
         /** Runs a step at a wall clock time or earlier. Does not block. */
@@ -129,10 +137,15 @@ public final class WorkLoop implements MasterService {
             synchronized (stepping) {
                 long now = clock.wallMillis();
                 try {
-                    return running ? work.step(now) : ScheduledWork.IDLE;
+                    long next = running ? work.step(now) : ScheduledWork.IDLE;
+                    job.succeeded();
+                    return next;
                 } catch (IOException | RuntimeException | Error failure) {
-                    if (!RemoteWaits.isPending(failure) && logLimiter.allows()) {
-                        LOG.warn("scheduled work is delayed work=[{}] reason=[{}]", name, failure.toString());
+                    if (!RemoteWaits.isPending(failure)) {
+                        job.failed(failure);
+                        if (logLimiter.allows()) {
+                            LOG.warn("scheduled work is delayed work=[{}] reason=[{}]", name, failure.toString());
+                        }
                     }
                     return now + RETRY_MILLIS;
                 }

@@ -3,6 +3,7 @@ package io.pharos.broker.state.internal;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.broker.state.internal.Components.Slot;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.BufferedInputStream;
@@ -36,6 +37,7 @@ public final class Snapshots {
 
     private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
+    private final BackgroundJob job = new BackgroundJob("state snapshots");
     private final Components components;
     private final ReplicaLog log;
     private final Path directory;
@@ -145,6 +147,10 @@ public final class Snapshots {
         urgent = true;
     }
 
+    public BackgroundJob job() {
+        return job;
+    }
+
     /** Writes the snapshots if they are due. Large state gets a longer period. */
     public synchronized void writeIfDue(Duration period) {
         long began = clock.monotonicNanos();
@@ -154,7 +160,9 @@ public final class Snapshots {
         urgent = false;
         try {
             write();
-        } catch (IOException | RuntimeException failure) {
+            job.succeeded();
+        } catch (IOException | RuntimeException | Error failure) {
+            job.failed(failure);
             LOG.error("snapshots not written, the commit log still has the changes reason=[{}]", failure.toString());
         }
         lastNanos = clock.monotonicNanos();

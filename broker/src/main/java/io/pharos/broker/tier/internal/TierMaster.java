@@ -59,10 +59,13 @@ final class TierMaster {
             } catch (IOException | RuntimeException failure) {
                 failed(failure);
                 return false;
+            } catch (Error failure) {
+                failed(failure);
+                throw failure;
             }
         }
 
-        private void failed(Exception failure) {
+        private void failed(Throwable failure) {
             if (log.hasEnded()) {
                 return;
             }

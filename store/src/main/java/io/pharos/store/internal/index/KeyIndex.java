@@ -1,6 +1,7 @@
 package io.pharos.store.internal.index;
 
 import io.pharos.base.FileOps;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.file.FileDeleter;
 import io.pharos.store.internal.log.CommitLog;
@@ -58,7 +59,7 @@ public final class KeyIndex {
     private final RecentKeys recent = new RecentKeys();
 
     private Progress progress = new Progress(0, -1);
-    private boolean failed;
+    private final BackgroundJob job = new BackgroundJob("key index");
 
     /**
      * Creates the index from the loaded files.
@@ -114,7 +115,7 @@ public final class KeyIndex {
         try {
             IndexBuilder builder = newest();
             boolean more = settings.enabled() && builder.build(SLICE, recent);
-            failed = false;
+            job.succeeded();
             return more;
         } catch (IOException failure) {
             failed(failure);
@@ -135,13 +136,16 @@ public final class KeyIndex {
     }
 
     private void failed(IOException failure) {
-        if (!failed) {
+        if (job.failed(failure)) {
             LOG.error(
                     "key index write failed; queries by key miss new messages until it succeeds folder=[{}]",
                     directory,
                     failure);
         }
-        failed = true;
+    }
+
+    public BackgroundJob job() {
+        return job;
     }
 
     private IndexBuilder newest() throws IOException {

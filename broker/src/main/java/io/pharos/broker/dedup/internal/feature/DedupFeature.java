@@ -3,6 +3,7 @@ package io.pharos.broker.dedup.internal.feature;
 import static io.pharos.broker.request.internal.RequestDescriptor.client;
 
 import io.pharos.base.Scheduler;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.dedup.internal.DedupStage;
 import io.pharos.broker.dedup.internal.DedupState;
@@ -51,6 +52,7 @@ public final class DedupFeature implements Feature, MasterService {
     private final Timers timers;
     private final Scheduler background;
     private final LogLimiter logLimiter;
+    private final BackgroundJob job = new BackgroundJob("deduplication index");
     private final TopicMetrics metrics;
     private final DedupState ids;
     private final Deduplicator deduplicator;
@@ -115,6 +117,7 @@ public final class DedupFeature implements Feature, MasterService {
         });
         broker.runtimeInfo(() -> Map.of(
                 "pharosDedupIds", Long.toString(ids.ids()), "pharosDedupReady", Boolean.toString(ids.isComplete())));
+        broker.job(job);
         broker.onStart(() -> background.every(PERIOD, this::maintain));
         broker.onStop(StopStage.FINISH, report -> stopMaintenance());
     }
@@ -179,8 +182,10 @@ public final class DedupFeature implements Feature, MasterService {
             if (advanced) {
                 storage.state().snapshots().touch(ids);
             }
+            job.succeeded();
             return advanced;
         } catch (IOException | UncheckedIOException failure) {
+            job.failed(failure);
             if (logLimiter.allows()) {
                 LOG.error("deduplication index not updated, retrying reason=[{}]", failure.toString());
             }

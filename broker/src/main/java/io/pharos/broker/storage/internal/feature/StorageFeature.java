@@ -31,11 +31,13 @@ import io.pharos.store.StoreSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,6 +122,7 @@ public final class StorageFeature implements Feature {
             state.start();
             restore.install(store, state);
         });
+        broker.job(state.snapshots().job());
         broker.onStart(() -> snapshots.every(SNAPSHOT_CHECK, this::writeSnapshots));
         broker.onStop(StopStage.FINISH, this::closeState);
         broker.onStop(StopStage.PERSIST, report -> {
@@ -193,6 +196,12 @@ public final class StorageFeature implements Feature {
                     subject,
                     failure.toString());
         }
+    }
+
+    /** One line for each job of the store, and each scheduled work, whose last run has failed. */
+    public List<String> failingJobs() {
+        return Stream.concat(store.failingJobs().stream(), scheduler.failingJobs().stream())
+                .toList();
     }
 
     public MessageStore store() {
