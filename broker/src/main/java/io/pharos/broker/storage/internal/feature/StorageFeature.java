@@ -8,6 +8,7 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.LiveSettings;
 import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.StopReport;
@@ -23,6 +24,7 @@ import io.pharos.broker.storage.internal.StoreRestore;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.message.ZstdLibrary;
 import io.pharos.remoting.Exchange;
 import io.pharos.store.ArrivalListener;
 import io.pharos.store.MessageStore;
@@ -84,10 +86,25 @@ public final class StorageFeature implements Feature {
                 start.place(BrokerKeys.STORE_PATH_ROOT_DIR),
                 start.place(BrokerKeys.STORE_PATH_COMMIT_LOG),
                 start.get(BrokerKeys.FORCE_STORE_TAKEOVER));
+        loadZstandard(start);
         restore.prepareLog(StoreSetup.of(start), clock);
         store = openStore(start, config.live(), arrivals, clock);
         state = new StateLog(store, start.configFolder().resolve("state"), FileOps.system(), applying, clock);
         scheduler = new WorkLoop(delaying, clock, state::applied);
+    }
+
+    /** The store needs the library for its second tier, and for the batches of producers that use this method. */
+    private static void loadZstandard(BrokerConfig config) throws IOException {
+        try {
+            ZstdLibrary.load(config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
+        } catch (IllegalStateException unavailable) {
+            if (TierKeys.isConfigured(config)) {
+                throw new IOException(unavailable.getMessage(), unavailable);
+            }
+            LOG.warn(
+                    "batches with Zstandard compression cannot be stored or unpacked reason=[{}]",
+                    unavailable.getMessage());
+        }
     }
 
     private static MessageStore openStore(BrokerConfig config, LiveSettings live, ArrivalListener arrivals, Clock clock)

@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The second storage tier. A broker without one gets no thread, and loads no client and no compression library. */
+/** The second storage tier. A broker without one gets no thread, and loads no client. */
 public final class TierFeature implements Feature {
     private static final Duration PERIOD = Duration.ofMillis(200);
 
