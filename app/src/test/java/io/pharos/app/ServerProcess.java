@@ -28,6 +28,11 @@ final class ServerProcess implements AutoCloseable {
 
     /** Starts another program in the same way. */
     ServerProcess(Class<?> program, List<String> arguments) throws IOException {
+        this(List.of(), program, arguments);
+    }
+
+    /** Starts a program with further JVM options. */
+    ServerProcess(List<String> options, Class<?> program, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -35,8 +40,9 @@ final class ServerProcess implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
-                System.getProperty("java.class.path"),
-                program.getName()));
+                System.getProperty("java.class.path")));
+        command.addAll(options);
+        command.add(program.getName());
         command.addAll(arguments);
         process = new ProcessBuilder(command).start();
         out = process.inputReader(StandardCharsets.UTF_8);

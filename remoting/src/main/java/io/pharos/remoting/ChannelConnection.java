@@ -111,6 +111,11 @@ final class ChannelConnection implements Connection, PausableConnection {
         onEventLoop(() -> handler.readPause().rejected());
     }
 
+    @Override
+    public long excessOutputBytes() {
+        return context.channel().bytesBeforeWritable();
+    }
+
     private void onEventLoop(Runnable task) {
         if (context.executor().inEventLoop()) {
             task.run();

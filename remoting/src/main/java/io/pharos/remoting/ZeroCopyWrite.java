@@ -18,14 +18,20 @@ final class ZeroCopyWrite {
 
     private ZeroCopyWrite() {}
 
+    /** Netty copies a body with a part on the heap in any case. Our own copy counts toward the limits on output. */
     static boolean isWorthwhile(LentBody lent) {
         return lent.bytes() >= MIN_BODY_BYTES
-                && lent.bytes() >= (long) MIN_AVERAGE_PART_BYTES * lent.parts().size();
+                && lent.bytes() >= (long) MIN_AVERAGE_PART_BYTES * lent.parts().size()
+                && lent.parts().stream().allMatch(ByteBuffer::isDirect);
     }
 
     /** Copies the body after its head, and releases it. */
     static void copy(LentBody lent, ByteBuf out) {
         try {
+            if (lent.bytes() >= MIN_BODY_BYTES && lent.bytes() > out.writableBytes()) {
+                // Netty would round the capacity up to a power of two.
+                out.capacity(out.writerIndex() + lent.bytes());
+            }
             out.ensureWritable(lent.bytes());
             for (ByteBuffer part : lent.parts()) {
                 out.writeBytes(part.duplicate());

@@ -1,6 +1,7 @@
 package io.pharos.store;
 
 import io.pharos.protocol.internal.message.BatchMembers;
+import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
 import io.pharos.protocol.message.SysFlag;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchCache {
     private static final long DEFAULT_BYTES = 16 << 20;
+
+    /** Held while a batch that is larger than the cache is unpacked. */
+    private final Object oversized = new Object();
 
     private final AtomicLong responseBytes = new AtomicLong();
     private volatile long maxResponseBytes = DEFAULT_BYTES / 2;
@@ -45,6 +49,25 @@ final class BatchCache {
 
     /** The members of an intact record. They stay valid after its segment is released. */
     BatchMembers unpack(MessageRecord record) throws IOException {
+        if (!isOversized(record)) {
+            return findOrUnpack(record);
+        }
+        // Several copies of such a batch could fill the heap.
+        synchronized (oversized) {
+            return findOrUnpack(record);
+        }
+    }
+
+    /** As {@link #unpack}, for a search, which must not displace the batches of consumers. Valid as long as the record. */
+    BatchMembers unpackOnce(MessageRecord record) throws IOException {
+        return isOversized(record) ? unpack(record) : BatchMembers.of(record);
+    }
+
+    private boolean isOversized(MessageRecord record) {
+        return InnerBatch.unpackedBytes(record) > maxResponseBytes;
+    }
+
+    private BatchMembers findOrUnpack(MessageRecord record) throws IOException {
         BatchMembers members = find(record);
         if (members == null) {
             members = BatchMembers.of((record.sysFlag() & SysFlag.COMPRESSED) == 0 ? record.copy() : record);

@@ -6,6 +6,7 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.internal.batch.BatchPacker;
 import io.pharos.store.internal.batch.BatchPolicy;
 import io.pharos.store.internal.batch.PlainBatch;
+import io.pharos.store.internal.batch.SentBatch;
 import io.pharos.store.internal.batch.StoredBody;
 import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
@@ -22,11 +23,11 @@ record MessageEncoding(StoreSettings settings, BatchPolicy policy) {
     }
 
     /** A producer's batch, which a batch topic stores in as few records as possible. */
-    PendingRecords batch(List<Message> messages) {
+    PendingRecords batch(List<Message> messages, @Nullable SentBatch sent) {
         if (messages.size() == 1 || !policy.isBatched(messages.get(0).topic())) {
             return singles(messages);
         }
-        List<RecordEncoder> records = BatchPacker.pack(encode(messages, true), settings.storeHost());
+        List<RecordEncoder> records = BatchPacker.pack(encode(messages, true), sent, settings.storeHost());
         policy.beforeBatch();
         return PendingRecords.of(records);
     }

@@ -5,6 +5,7 @@ import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.batch.BatchPolicy;
 import io.pharos.store.internal.batch.PlainBatch;
+import io.pharos.store.internal.batch.SentBatch;
 import io.pharos.store.internal.batch.StoredBody;
 import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.log.CommitLog;
@@ -195,7 +196,12 @@ public final class MessageStore implements AutoCloseable {
 
     /** As {@link #appendAll}, for the messages of a producer's batch, which share a record on a batch topic. */
     public CompletableFuture<Appended> appendBatch(List<Message> messages, boolean wait) {
-        return writer.append(encoding().batch(messages), wait);
+        return appendBatch(messages, null, wait);
+    }
+
+    /** As the other {@code appendBatch}. A batch topic keeps the producer's compression. Not part of the public API. */
+    public CompletableFuture<Appended> appendBatch(List<Message> messages, @Nullable SentBatch sent, boolean wait) {
+        return writer.append(encoding().batch(messages, sent), wait);
     }
 
     /**
@@ -367,8 +373,8 @@ public final class MessageStore implements AutoCloseable {
     }
 
     /**
-     * Finds messages by key. The search covers all messages stored before this call, except corrupt ones and those
-     * older than 10,000 messages of other keys with the same hash.
+     * Finds messages by key. The search covers all messages stored before this call, except corrupt ones, unless
+     * the result says that it is incomplete.
      *
      * @throws java.io.UncheckedIOException if the disk does not respond
      */

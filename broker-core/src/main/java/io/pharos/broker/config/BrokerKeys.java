@@ -6,6 +6,7 @@ import static io.pharos.server.config.ConfigKey.number;
 import static io.pharos.server.config.ConfigKey.path;
 import static io.pharos.server.config.ConfigKey.text;
 
+import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ConfigKey.Use;
 import java.util.List;
@@ -191,9 +192,9 @@ public final class BrokerKeys {
             "maxMessageSize",
             4_194_304,
             1,
-            1 << 28,
+            BodyCodec.MAX_INFLATED_BYTES,
             Use.LIVE,
-            "Maximum body size in bytes; frameMaxLength also limits it.");
+            "Maximum bytes of a body, or of a batch before compression; frameMaxLength also limits a body.");
     public static final ConfigKey<String> MESSAGE_DELAY_LEVEL = text(
             "messageDelayLevel",
             "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h",

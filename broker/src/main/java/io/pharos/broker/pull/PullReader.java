@@ -13,10 +13,12 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.remoting.Connection;
+import io.pharos.remoting.internal.PausableConnection;
 import io.pharos.store.Found;
 import io.pharos.store.MessageStore;
 import io.pharos.store.TagFilter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the messages for pulls, and encodes the responses. Thread-safe. */
 final class PullReader {
     private static final int MAX_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_EXCESS_OUTPUT_BYTES = 512 * 1024;
 
     private final QueueSource source;
     private final Progress progress;
@@ -122,6 +125,12 @@ final class PullReader {
     }
 
     Reply reply(PullMessage request, Connection connection, ReadResult found) {
+        if (wouldPileUp(connection, found)) {
+            // The connection is not read until its output has drained, so the next pull waits in the socket.
+            found.release();
+            PullMessage.Answer same = new PullMessage.Answer(0, request.queueOffset(), found.min(), found.max());
+            return new Reply(ResponseCode.PULL_RETRY_IMMEDIATELY, "UNREAD_RESPONSES", same.toExt(), Command.NO_BODY);
+        }
         PullMessage.Answer header = new PullMessage.Answer(0, found.next(), found.min(), found.max());
         progress.pulled(
                 request.consumerGroup(),
@@ -142,6 +151,13 @@ final class PullReader {
                 header.toExt(),
                 Command.NO_BODY,
                 new LentBody(found.buffers(), found::release));
+    }
+
+    /** Unlike records in the commit log, unpacked messages and those of the second tier use memory until they are sent. */
+    private static boolean wouldPileUp(Connection connection, ReadResult found) {
+        return connection instanceof PausableConnection socket
+                && socket.excessOutputBytes() > MAX_EXCESS_OUTPUT_BYTES
+                && !found.buffers().stream().allMatch(ByteBuffer::isDirect);
     }
 
     Reply moved(PullMessage request, long offset) {

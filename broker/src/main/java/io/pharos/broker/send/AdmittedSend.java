@@ -9,28 +9,32 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.message.TopicType;
-import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.Appended;
+import io.pharos.store.internal.batch.SentBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the response to one send.
+ * Builds the response to one send. It lives until then, so only {@code packed} may refer to decompressed bytes.
  *
- * @param message the first one, with the topic and queue that the response names
- * @param uniqueKey null for a batch
+ * @param target what the response names
+ * @param bodyBytes the size of the body before a batch was compressed
  */
 record AdmittedSend(
         SendMessage request,
         TopicConfig topic,
-        Message message,
-        @Nullable String uniqueKey,
+        Target target,
+        int bodyBytes,
+        @Nullable SentBatch packed,
         SendSettings settings,
         SendObserver observer,
         SendStages stages)
         implements Send {
+    /** The queue of the first message, and the unique key of a single one. */
+    record Target(String topic, int queueId, @Nullable String uniqueKey) {}
+
     @Override
     public boolean waitsForStore() {
         return !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
@@ -55,12 +59,8 @@ record AdmittedSend(
 
     @Override
     public Reply stored(Appended appended, @Nullable String recallHandle) {
-        observer.stored(
-                message.topic(),
-                message.queueId(),
-                appended.count(),
-                request.body().remaining());
-        observer.appended(message.topic(), request.properties(), appended.count(), appended.unpackedBytes());
+        observer.stored(target.topic(), target.queueId(), appended.count(), bodyBytes);
+        observer.appended(target.topic(), request.properties(), appended.count(), appended.unpackedBytes());
         String id = messageId(appended.physicalOffset(0));
         if (appended.count() > 1 && request.flag() != SendMessage.FIRST_ID_ONLY) {
             StringBuilder ids = new StringBuilder(id);
@@ -69,7 +69,8 @@ record AdmittedSend(
             }
             id = ids.toString();
         }
-        SendMessage.Answer header = header(id, message.queueId(), appended.queueOffset(), uniqueKey, recallHandle);
+        SendMessage.Answer header =
+                header(id, target.queueId(), appended.queueOffset(), target.uniqueKey(), recallHandle);
         int code = StoreResponses.codeOf(appended);
         return new Reply(code, StoreResponses.remarkOf(code), fieldsOf(header), Command.NO_BODY);
     }

@@ -2,6 +2,7 @@ package io.pharos.broker.send;
 
 import static io.pharos.broker.message.internal.SendChecks.illegal;
 
+import io.pharos.broker.send.internal.InflatedSends;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.internal.message.InnerBatch;
@@ -15,16 +16,21 @@ import java.nio.ByteBuffer;
  *
  * @param plain the same batch as an ordinary request, to which all checks apply
  */
-record PackedSend(SendMessage plain, StoredBody asSent) {
-    /** Decompresses a request, and refuses it unless its header states its count and size correctly. */
-    static PackedSend of(SendMessage request, int maxBytes) {
+record PackedSend(SendMessage received, SendMessage plain, StoredBody asSent) {
+    /** The size that a request's header states. Refuses it if there is none, or if it exceeds the limit. */
+    static int statedSize(SendMessage request, int maxBytes) {
         int size = InnerBatch.size(request.properties());
-        int count = InnerBatch.count(request.properties());
-        if (size < 0 || count < 1) {
+        if (size < 0 || InnerBatch.count(request.properties()) < 1) {
             throw illegal("a packed batch needs the properties " + InnerBatch.COUNT + " and " + InnerBatch.SIZE);
         } else if (size > maxBytes) {
             throw illegal("the batch has " + size + " bytes uncompressed, maxMessageSize is " + maxBytes);
         }
+        return size;
+    }
+
+    /** Decompresses a request, and refuses it unless its header states its count and size correctly. */
+    static PackedSend of(SendMessage request, int size, InflatedSends limits) {
+        int count = InnerBatch.count(request.properties());
         int compression = (request.sysFlag() & SysFlag.COMPRESSED) == 0 ? 0 : request.sysFlag() & InnerBatch.BODY_FLAGS;
         ByteBuffer body = request.body();
         try {
@@ -35,21 +41,22 @@ record PackedSend(SendMessage plain, StoredBody asSent) {
         if (body.remaining() != size) {
             throw illegal("the batch has " + body.remaining() + " bytes, and its header says " + size);
         }
-        int members = countOf(body);
+        int members = countOf(body, limits);
         if (members >= 0 && members != count) {
             throw illegal("the batch has " + members + " messages, and its header says " + count);
         }
-        return new PackedSend(plain(request, body), new StoredBody(compression, request.body()));
+        return new PackedSend(request, plain(request, body), new StoredBody(compression, request.body()));
     }
 
     /** Negative if the sizes do not add up, which the check of the ordinary request explains. */
-    private static int countOf(ByteBuffer batch) {
+    private static int countOf(ByteBuffer batch, InflatedSends limits) {
         int count = 0;
         for (int at = batch.position(); at < batch.limit(); count++) {
             int size = batch.limit() - at < Integer.BYTES ? 0 : batch.getInt(at);
             if (size <= 0 || size > batch.limit() - at) {
                 return -1;
             }
+            limits.checkMember(size);
             at += size;
         }
         return count;

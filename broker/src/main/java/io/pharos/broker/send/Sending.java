@@ -10,6 +10,8 @@ import io.pharos.broker.message.internal.SendStage;
 import io.pharos.broker.message.internal.SendStages;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.priority.internal.PriorityStage;
+import io.pharos.broker.send.internal.InflatedSends;
+import io.pharos.broker.send.internal.SendPath;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Quoted;
@@ -28,7 +30,7 @@ import io.pharos.remoting.Exchange;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
-import io.pharos.store.internal.batch.StoredBody;
+import io.pharos.store.internal.batch.SentBatch;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sending {
     private static final int MAX_BATCH_TOPIC = 127;
+    private static final int DEFAULT_FRAME_BYTES = 16 << 20;
 
     private final MessageStore store;
     private final Topics topics;
@@ -59,6 +62,7 @@ public final class Sending {
     private final SendObserver observer;
     private final HostShares newTopics;
     private final SendStages stages;
+    private final InflatedSends inflated;
 
     /** The prefixes of the property names for which a message of a batch is decoded; null before the first batch. */
     private volatile @Nullable List<String> specialProperties;
@@ -86,7 +90,27 @@ public final class Sending {
             SendSettings settings,
             Surroundings dependencies,
             SendStages stages) {
-        this.stages = stages;
+        this(
+                store,
+                topics,
+                writability,
+                retrying,
+                settings,
+                dependencies,
+                new SendPath(new InflatedSends(Runtime.getRuntime().maxMemory(), DEFAULT_FRAME_BYTES), stages));
+    }
+
+    /** Creates the service with the stages and the limits of a broker. Not part of the public API. */
+    public Sending(
+            MessageStore store,
+            Topics topics,
+            Writability writability,
+            Retrying retrying,
+            SendSettings settings,
+            Surroundings dependencies,
+            SendPath path) {
+        stages = path.stages();
+        inflated = path.inflated();
         this.store = store;
         this.topics = topics;
         this.writability = writability;
@@ -148,9 +172,19 @@ public final class Sending {
         if (length > limit) {
             throw illegal("the body has " + length + " bytes, maxMessageSize is " + limit);
         }
-        PackedSend packed = InnerBatch.isPacked(received) ? PackedSend.of(received, limit) : null;
-        SendMessage request = packed == null ? received : packed.plain();
-        Message sent = new Message(
+        try {
+            if (InnerBatch.isPacked(received)) {
+                return packedBatch(received, topic, queue, peer, PackedSend.statedSize(received, limit));
+            }
+            Message sent = messageOf(received, queue, peer);
+            return received.batch() ? batch(received, topic, sent) : single(received, topic, sent);
+        } catch (StoreRefused refused) {
+            return CompletableFuture.failedFuture(StoreResponses.of(refused));
+        }
+    }
+
+    private static Message messageOf(SendMessage request, int queue, String peer) {
+        return new Message(
                 request.topic(),
                 queue,
                 request.flag(),
@@ -161,13 +195,6 @@ public final class Sending {
                 0,
                 request.properties(),
                 request.body());
-        try {
-            return request.batch()
-                    ? batch(request, topic, sent, packed == null ? null : packed.asSent())
-                    : single(request, topic, sent);
-        } catch (StoreRefused refused) {
-            return CompletableFuture.failedFuture(StoreResponses.of(refused));
-        }
     }
 
     /** Builds the response for a message that was not stored. */
@@ -203,8 +230,14 @@ public final class Sending {
                 });
     }
 
-    private Send admitted(SendMessage request, TopicConfig topic, Message first, @Nullable String uniqueKey) {
-        return new AdmittedSend(request, topic, first, uniqueKey, settings, observer, stages);
+    private Send admitted(SendMessage request, TopicConfig topic, Message first, String uniqueKey) {
+        AdmittedSend.Target target = new AdmittedSend.Target(first.topic(), first.queueId(), uniqueKey);
+        return new AdmittedSend(request, topic, target, request.body().remaining(), null, settings, observer, stages);
+    }
+
+    private Send admittedBatch(SendMessage received, TopicConfig topic, Message batch, @Nullable SentBatch packed) {
+        AdmittedSend.Target target = new AdmittedSend.Target(batch.topic(), batch.queueId(), null);
+        return new AdmittedSend(received, topic, target, batch.body().remaining(), packed, settings, observer, stages);
     }
 
     /**
@@ -235,8 +268,7 @@ public final class Sending {
         return isStaged ? stages.admit(message, text, request, topic) : message;
     }
 
-    private CompletionStage<Reply> batch(
-            SendMessage request, TopicConfig topic, Message batch, @Nullable StoredBody asSent) {
+    private void checkBatch(SendMessage request, TopicConfig topic) {
         if (request.topic().length() > MAX_BATCH_TOPIC || isRetry(topic)) {
             throw illegal("a batch cannot go to topic[" + Quoted.bounded(request.topic()) + "]");
         }
@@ -247,17 +279,48 @@ public final class Sending {
             throw illegal("a batch cannot be transactional; send its messages one by one");
         }
         stages.checkBatch(request, topic);
-        CompletionStage<Reply> stored = storeIfPlain(request, topic, batch, asSent);
-        if (stored != null) {
-            return stored;
+    }
+
+    private CompletionStage<Reply> batch(SendMessage request, TopicConfig topic, Message batch) {
+        checkBatch(request, topic);
+        CompletionStage<Reply> stored = storeIfPlain(request, topic, batch, null);
+        return stored != null
+                ? stored
+                : stages.store(
+                        messagesOf(batch, request, topic),
+                        admittedBatch(request, topic, batch, null),
+                        store::appendBatch);
+    }
+
+    /** The decompressed bytes count until the batch is stored, or until the response if a stage may hold them. */
+    private CompletionStage<Reply> packedBatch(
+            SendMessage received, TopicConfig topic, int queue, String peer, int size) {
+        inflated.reserve(size);
+        CompletionStage<Reply> staged = null;
+        try {
+            PackedSend packed = PackedSend.of(received, size, inflated);
+            Message batch = messageOf(packed.plain(), queue, peer);
+            checkBatch(packed.plain(), topic);
+            CompletionStage<Reply> stored = storeIfPlain(packed.plain(), topic, batch, packed);
+            if (stored != null) {
+                return stored;
+            }
+            SentBatch sent = new SentBatch(packed.asSent(), batch.body(), properties.added());
+            staged = stages.store(
+                    messagesOf(batch, packed.plain(), topic),
+                    admittedBatch(received, topic, batch, sent),
+                    (messages, wait) -> store.appendBatch(messages, sent, wait));
+            return staged.whenComplete((reply, failure) -> inflated.release(size));
+        } finally {
+            if (staged == null) {
+                inflated.release(size);
+            }
         }
-        List<Message> messages = messagesOf(batch, request, topic);
-        return stages.store(messages, admitted(request, topic, batch, null), store::appendBatch);
     }
 
     /** Null if {@link #admit} would do more to one of the messages than add the broker's properties. */
     private @Nullable CompletionStage<Reply> storeIfPlain(
-            SendMessage request, TopicConfig topic, Message batch, @Nullable StoredBody asSent) {
+            SendMessage request, TopicConfig topic, Message batch, @Nullable PackedSend packed) {
         if ((request.sysFlag() & (SysFlag.COMPRESSED | SysFlag.INNER_BATCH)) != 0
                 || stages.concernAllOf(request, topic)) {
             return null;
@@ -273,9 +336,9 @@ public final class Sending {
                 0,
                 properties.added(),
                 batch.body());
-        Send send = admitted(request, topic, shared, null);
-        CompletableFuture<Appended> appended =
-                store.appendIfPlain(shared, asSent, specialProperties(), send.waitsForStore());
+        Send send = admittedBatch(packed == null ? request : packed.received(), topic, shared, null);
+        CompletableFuture<Appended> appended = store.appendIfPlain(
+                shared, packed == null ? null : packed.asSent(), specialProperties(), send.waitsForStore());
         return appended == null ? null : send.respond(appended);
     }
 

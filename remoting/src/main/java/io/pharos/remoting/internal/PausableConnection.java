@@ -14,4 +14,7 @@ public interface PausableConnection {
 
     /** Counts a rejected request. A connection with too many is paused briefly after each further one. Thread-safe. */
     void rejected();
+
+    /** Roughly how much output the peer must read before its requests are read again; 0 if it keeps up. Thread-safe. */
+    long excessOutputBytes();
 }

@@ -4,13 +4,19 @@ import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.Appended;
+import io.pharos.store.internal.batch.SentBatch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A send request whose messages are admitted, as a {@link SendStage} sees it. Thread-safe. */
 public interface Send {
+    /** The request. That of a packed batch has the body as it was sent. */
     SendMessage request();
+
+    /** Null unless the producer has packed the batch. */
+    @Nullable
+    SentBatch packed();
 
     /** The topic that the request names. */
     TopicConfig topic();

@@ -7,6 +7,7 @@ import io.pharos.protocol.message.Message;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
+import io.pharos.store.internal.batch.SentBatch;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -227,7 +228,13 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** As {@link #appendUnapplied}, for the messages of a producer's batch. */
     public CompletableFuture<Appended> appendBatchUnapplied(List<Message> messages, boolean wait) {
-        return inRange(() -> store.appendBatch(messages, wait));
+        return appendBatchUnapplied(messages, null, wait);
+    }
+
+    /** As the other {@code appendBatchUnapplied}, for a batch that its producer may have packed. */
+    public CompletableFuture<Appended> appendBatchUnapplied(
+            List<Message> messages, @Nullable SentBatch sent, boolean wait) {
+        return inRange(() -> store.appendBatch(messages, sent, wait));
     }
 
     private CompletableFuture<Appended> inRange(Supplier<CompletableFuture<Appended>> append) {

@@ -66,11 +66,15 @@ public final class DedupStage implements SendStage {
             if (fresh.isEmpty()) {
                 return CompletableFuture.completedFuture(replies.mixed(verdict, null));
             }
-            return deduplicator.append(fresh, send.waitsForStore()).handle((result, failure) -> {
-                Appended appended = StoreResponses.outcome(result, failure);
-                Reply stored = send.stored(appended, null);
-                return fresh.size() == verdict.size() ? replies.fresh(stored) : replies.mixed(verdict, appended);
-            });
+            return deduplicator
+                    .append(fresh, send.packed(), send.waitsForStore())
+                    .handle((result, failure) -> {
+                        Appended appended = StoreResponses.outcome(result, failure);
+                        Reply stored = send.stored(appended, null);
+                        return fresh.size() == verdict.size()
+                                ? replies.fresh(stored)
+                                : replies.mixed(verdict, appended);
+                    });
         });
     }
 }

@@ -19,6 +19,7 @@ import io.pharos.remoting.LogLimiter;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
+import io.pharos.store.internal.batch.SentBatch;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -128,8 +129,8 @@ public final class Deduplicator implements MasterService {
     }
 
     /** Stores messages of one queue, so that the index gets their ids. */
-    public CompletableFuture<Appended> append(List<Message> messages, boolean wait) {
-        return state.appendBatchUnapplied(messages, wait);
+    public CompletableFuture<Appended> append(List<Message> messages, @Nullable SentBatch sent, boolean wait) {
+        return state.appendBatchUnapplied(messages, sent, wait);
     }
 
     /**

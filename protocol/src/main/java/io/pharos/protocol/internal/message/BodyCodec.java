@@ -19,8 +19,12 @@ public final class BodyCodec {
     public static final int ZSTD = SysFlag.COMPRESSED | 0x200;
     public static final int ZLIB = SysFlag.COMPRESSED | 0x300;
 
-    /** Keeps a small corrupt body from filling the heap. */
-    static final int MAX_INFLATED_BYTES = 32 << 20;
+    /** The upper bound of a broker's {@code maxMessageSize}, so a reader accepts whatever a broker has accepted. */
+    public static final int MAX_INFLATED_BYTES = 1 << 28;
+
+    /** The limit if the size is not stated. It keeps a small body from filling the heap. */
+    static final int MAX_UNSTATED_BYTES = (int)
+            Math.min(MAX_INFLATED_BYTES, Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 8));
 
     private BodyCodec() {}
 
@@ -28,6 +32,7 @@ public final class BodyCodec {
         if (sysFlag == LZ4) {
             return copyOf(Lz4Frames.compress(ByteBuffer.wrap(body)));
         }
+        loadLibrary(sysFlag);
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 2);
         try (OutputStream out = compressor(sysFlag, compressed)) {
             out.write(body);
@@ -45,17 +50,30 @@ public final class BodyCodec {
     /**
      * Decompresses the body of a batch. Throws if it is corrupt, or has more than {@code maxBytes}.
      *
-     * @param expectedBytes only makes it faster; negative if it is unknown
+     * @param expectedBytes saves time and memory if it is right; negative if it is unknown
      */
     public static ByteBuffer inflate(int sysFlag, ByteBuffer stored, int expectedBytes, int maxBytes)
             throws IOException {
-        if ((sysFlag & InnerBatch.BODY_FLAGS) == LZ4 && expectedBytes >= 0 && expectedBytes <= maxBytes) {
+        int limit = Math.min(maxBytes, MAX_UNSTATED_BYTES);
+        if (expectedBytes >= 0 && expectedBytes <= maxBytes) {
             ByteBuffer body = ByteBuffer.allocate(expectedBytes);
-            if (Lz4Frames.tryInflate(stored, body)) {
+            boolean isLz4 = (sysFlag & InnerBatch.BODY_FLAGS) == LZ4;
+            if (isLz4 ? Lz4Frames.tryInflate(stored, body) : tryFill(sysFlag, stored, body.array())) {
                 return body;
             }
+            limit = Math.max(limit, expectedBytes);
         }
-        return ByteBuffer.wrap(decompress(sysFlag, copyOf(stored), maxBytes));
+        return ByteBuffer.wrap(decompress(sysFlag, copyOf(stored), limit));
+    }
+
+    /** Returns false unless the content has exactly the target's size. */
+    private static boolean tryFill(int sysFlag, ByteBuffer stored, byte[] target) throws IOException {
+        loadLibrary(sysFlag);
+        try (InputStream in = decompressor(sysFlag, new ByteArrayInputStream(copyOf(stored)))) {
+            return in.readNBytes(target, 0, target.length) == target.length && in.read() < 0;
+        } catch (RuntimeException corrupt) {
+            throw new IOException(corrupt.getMessage(), corrupt);
+        }
     }
 
     private static byte[] copyOf(ByteBuffer buffer) {
@@ -65,7 +83,7 @@ public final class BodyCodec {
     }
 
     public static byte[] decompress(int sysFlag, byte[] stored) throws IOException {
-        return decompress(sysFlag, stored, MAX_INFLATED_BYTES);
+        return decompress(sysFlag, stored, MAX_UNSTATED_BYTES);
     }
 
     /** Throws if the body is corrupt, or has more than {@code maxBytes}. */
@@ -73,6 +91,7 @@ public final class BodyCodec {
         if ((sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION)) == LZ4) {
             return Lz4Frames.decompress(stored, maxBytes);
         }
+        loadLibrary(sysFlag);
         try (InputStream in = decompressor(sysFlag, new ByteArrayInputStream(stored))) {
             byte[] body = in.readNBytes(maxBytes);
             if (in.read() >= 0) {
@@ -81,6 +100,13 @@ public final class BodyCodec {
             return body;
         } catch (RuntimeException corrupt) {
             throw new IOException(corrupt.getMessage(), corrupt);
+        }
+    }
+
+    /** A missing library is no {@link IOException}, because callers skip a body that is corrupt. */
+    private static void loadLibrary(int sysFlag) {
+        if ((sysFlag & InnerBatch.BODY_FLAGS) == ZSTD) {
+            ZstdLibrary.load();
         }
     }
 

@@ -81,4 +81,18 @@ class BatchMembersTest {
             assertThat(BatchMembers.of(record).count()).isEqualTo(9);
         }
     }
+
+    /** A broker with a raised {@code maxMessageSize} may have stored such a record. */
+    @ParameterizedTest
+    @ValueSource(ints = {BodyCodec.LZ4, BodyCodec.ZSTD})
+    void batchOfMoreThan32MibIsRead(int compression) throws IOException {
+        ByteBuffer batch = ByteBuffer.allocate(400 * 100_022);
+        for (int at = 0; at < batch.capacity(); at += 100_022) {
+            batch.putInt(at, 100_022).putInt(at + 16, 100_000);
+        }
+        MessageRecord record = BatchRecords.record(
+                compression, BodyCodec.compress(compression, batch), InnerBatch.describe(400, batch.capacity()));
+
+        assertThat(BatchMembers.of(record).count()).isEqualTo(400);
+    }
 }

@@ -78,14 +78,16 @@ public final class PlainBatch implements KeyedRecords {
     }
 
     /**
-     * As {@link #of}, for one record of a batch topic. Returns null for a batch of one message too.
+     * As {@link #of}, for one record of a batch topic. Returns null for a batch of one message too, and for one that is too large for one record.
      *
      * @param asSent the body as its producer has packed it; null to compress it here
      */
     public static @Nullable KeyedRecords packed(
             Message shared, @Nullable StoredBody asSent, Host storeHost, List<String> specialNames) {
-        PlainBatch plain =
-                (shared.sysFlag() & InnerBatch.BODY_FLAGS) == 0 ? of(shared, storeHost, specialNames, true) : null;
+        PlainBatch plain = (shared.sysFlag() & InnerBatch.BODY_FLAGS) == 0
+                        && shared.body().remaining() <= BatchPacker.MAX_WHOLE_BYTES
+                ? of(shared, storeHost, specialNames, true)
+                : null;
         if (plain == null || plain.count() == 1 || plain.count() > InnerBatch.MAX_MESSAGES) {
             return null;
         }

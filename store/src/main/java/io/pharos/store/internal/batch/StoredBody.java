@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
  * @param compression a flag of {@link BodyCodec}; 0 for none
  */
 public record StoredBody(int compression, ByteBuffer bytes) {
-    /** Compresses a batch, unless that would not make it smaller. */
-    static StoredBody of(ByteBuffer batch) {
-        ByteBuffer compressed = BodyCodec.compress(BodyCodec.LZ4, batch);
+    /** Compresses a batch by a method of {@link BodyCodec}, unless that is 0 or would not make it smaller. */
+    static StoredBody of(ByteBuffer batch, int compression) {
+        ByteBuffer compressed = compression == 0 ? batch : BodyCodec.compress(compression, batch);
         return compressed.remaining() < batch.remaining()
-                ? new StoredBody(BodyCodec.LZ4, compressed)
+                ? new StoredBody(compression, compressed)
                 : new StoredBody(0, batch);
     }
 }

@@ -12,6 +12,7 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
@@ -22,6 +23,8 @@ import io.pharos.broker.send.SendHandlers;
 import io.pharos.broker.send.SendSettings;
 import io.pharos.broker.send.Sending;
 import io.pharos.broker.send.Writability;
+import io.pharos.broker.send.internal.InflatedSends;
+import io.pharos.broker.send.internal.SendPath;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
@@ -35,6 +38,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
+import io.pharos.server.config.ServerKeys;
 import io.pharos.store.MessageStore;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +59,7 @@ public final class SendFeature implements Feature {
     private final SendSettings settings;
     private final Writability writability;
     private final Sending.Surroundings surroundings;
+    private final InflatedSends inflated;
 
     public SendFeature(
             FeatureContext context, MessageStore store, Topics topics, ClientsFeature clients, Statistics statistics) {
@@ -74,13 +79,21 @@ public final class SendFeature implements Feature {
         this.store = store;
         this.topics = topics;
         surroundings = new Sending.Surroundings(clock, () -> config.live().maxMessageSize(), statistics, newTopics);
+        inflated = new InflatedSends(context.memory().heapBytes(), config.get().whole(ServerKeys.FRAME_LIMIT));
+        context.memory().open("inflated_sends", MemoryBudget.Kind.TRANSIENT, 1).countBy(inflated::usedBytes);
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.extensionPoint(retrying.retryCounter());
-        Sending sending =
-                new Sending(store, topics, writability, retrying, settings, surroundings, broker.sendStages());
+        Sending sending = new Sending(
+                store,
+                topics,
+                writability,
+                retrying,
+                settings,
+                surroundings,
+                new SendPath(inflated, broker.sendStages()));
         RequestTable.Builder table = broker.requests(
                 describe(SendMessage.LONG),
                 describe(SendMessage.SHORT),
