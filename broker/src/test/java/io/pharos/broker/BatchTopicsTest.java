@@ -21,6 +21,7 @@ import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
 import java.nio.ByteBuffer;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BatchTopicsTest {
     static final String BATCHED = "queue.type=BatchCQ";
@@ -156,6 +159,43 @@ class BatchTopicsTest {
         assertThat(BrokerRig.bodies(
                         ok(new ViewMessageById("B", MessageId.parse(ids[7]).physicalOffset()))))
                 .containsExactly("17");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"订单, off", "paid, 10m", "订单, 10m"})
+    void producersBytesAreStoredWhateverTheTagOrTheWindow(String tag, String window) throws Exception {
+        ok(topic("B", BATCHED, "dedup.window=" + window));
+        ByteBuffer plain = batch(0, 100, "TAGS\u0001" + tag + "\u0002");
+        ByteBuffer sent = BodyCodec.compress(BodyCodec.ZSTD, plain);
+
+        ok(send("B", InnerBatch.FLAGS | BodyCodec.ZSTD, InnerBatch.describe(100, plain.remaining()), sent.duplicate()));
+
+        assertThat(Records.of(ok(bulk("B", 0, InnerBatch.PULL_FLAG)).body()))
+                .map(MessageRecord::body)
+                .containsExactly(sent);
+        PullMessage tagged =
+                new PullMessage(false, "g", "B", 0, 98, 32, PullMessage.SUBSCRIPTION, 0, 0, tag, 0, "TAG", null);
+        Command response = ok(tagged);
+        assertThat(BrokerRig.bodies(response)).containsExactly("98", "99");
+        assertThat(Records.of(response.body()).get(0).properties()).containsOnlyOnce("CLUSTER");
+    }
+
+    @Test
+    void batchThatLosesADuplicateKeepsItsCompressionMethod() throws Exception {
+        ok(topic("B", BATCHED, "dedup.window=10m"));
+        ok(packed("B", 0, 2));
+        ByteBuffer plain = batch(0, 100, "");
+
+        ok(send(
+                "B",
+                InnerBatch.FLAGS | BodyCodec.ZSTD,
+                InnerBatch.describe(100, plain.remaining()),
+                BodyCodec.compress(BodyCodec.ZSTD, plain)));
+
+        MessageRecord record =
+                Records.of(ok(bulk("B", 2, InnerBatch.PULL_FLAG)).body()).get(0);
+        assertThat(record.sysFlag() & InnerBatch.BODY_FLAGS).isEqualTo(BodyCodec.ZSTD);
+        assertThat(BrokerRig.bodies(ok(bulk("B", 2, 0)))).isEqualTo(numbers(2, 100));
     }
 
     @Test
@@ -286,11 +326,14 @@ class BatchTopicsTest {
             ok(new SetQuota(new Quota(QuotaSubject.topic(topic), Map.of(limit, rate))));
             ByteBuffer batch = batch(0, 1_500, "");
             ByteBuffer small = BodyCodec.compress(BodyCodec.ZSTD, batch);
-            ok(send(topic, InnerBatch.FLAGS | BodyCodec.ZSTD, InnerBatch.describe(1_500, batch.remaining()), small));
+            SendMessage send = send(
+                    topic, InnerBatch.FLAGS | BodyCodec.ZSTD, InnerBatch.describe(1_500, batch.remaining()), small);
 
             if (limit == Limit.MESSAGES_IN || limit == Limit.BYTES_IN) {
-                assertThat(ask(packed(topic, 0, 2)).remark()).containsPattern("would wait \\d{6} ms");
+                assertThat(ask(send).remark())
+                        .contains("the batch counts " + (limit == Limit.MESSAGES_IN ? 1_500 : batch.remaining()));
             } else {
+                ok(send);
                 assertThat(messagesPerRecord(topic)).containsExactly(1);
             }
         }

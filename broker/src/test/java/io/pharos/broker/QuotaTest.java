@@ -33,6 +33,7 @@ import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.internal.quota.UrgentSend;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RemotingClient;
@@ -249,7 +250,7 @@ class QuotaTest {
     void batchCountsEachMessageAndUsersOverrideTheDefault() throws Exception {
         set(QuotaSubject.DEFAULT_USER, Limit.MESSAGES_IN, 1);
         set(QuotaSubject.user("bank"), Limit.MESSAGES_IN, Limit.UNLIMITED);
-        ByteBuffer body = ByteBuffer.allocate(5 * 23);
+        ByteBuffer body = ByteBuffer.allocate(3 * 23);
         while (body.hasRemaining()) {
             body.putInt(23)
                     .putInt(0)
@@ -262,9 +263,23 @@ class QuotaTest {
         SendMessage batch = send("T", "").as(SendMessage.Form.BATCH, "", body.flip());
 
         shop.ok(batch);
-        assertThat(shop.ask(send("T", "next")).remark()).contains("would wait 4000 ms");
+        assertThat(shop.ask(new UrgentSend(send("T", "next"), 1_999)).remark()).contains("would wait 2000 ms");
         bank.ok(batch);
         bank.ok(batch);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MESSAGES_IN, 100, 300 messages", "BYTES_IN, 6000, 18000 bytes"})
+    void batchThatWouldLockOutLaterSendsIsRefusedAndLeavesNoDebt(Limit limit, long rate, String max) {
+        set(TOPIC, limit, rate);
+
+        Command refused = shop.ask(BatchTopicsTest.packed("T", 0, 2_000));
+
+        assertThat(refused.code()).isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
+        assertThat(refused.remark()).contains("topic[T]", "send batches of at most " + max);
+        bank.ok(send("T", "neighbor"));
+        assertThat(stored()).containsExactly("first", "neighbor");
+        shop.ok(BatchTopicsTest.packed("T", 0, 300));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.quota.UrgentSend;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
@@ -124,7 +125,8 @@ public final class SimulatedCluster implements Routes, Rpc {
 
     @Override
     public CompletableFuture<Command> call(String address, Request request, Duration timeout) {
-        Call call = new Call(address, request, new CompletableFuture<>());
+        Call call = new Call(
+                address, request instanceof UrgentSend urgent ? urgent.send() : request, new CompletableFuture<>());
         calls.add(call);
         scheduler.schedule(timeout, () -> call.response().completeExceptionally(new TimeoutException("no response")));
         brokers.accept(call);

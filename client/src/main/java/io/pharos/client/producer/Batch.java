@@ -3,13 +3,17 @@ package io.pharos.client.producer;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.quota.UrgentSend;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,12 @@ final class Batch {
     static final String TEMPLATE_TOPIC = "TBW102";
 
     static final int NEW_TOPIC_QUEUES = 4;
+
+    /** A broker's quotas are set for producers that wait at least this long. */
+    private static final long ASSUMED_TIMEOUT_MILLIS = 3_000;
+
+    /** The time for storing a send and responding to it. */
+    private static final long RESPONSE_MILLIS = 300;
 
     private static final String BATCH_PROPERTIES = MessageProperties.format(Map.of(MessageProperties.WAIT, "true"));
 
@@ -92,6 +102,18 @@ final class Batch {
                 null,
                 !single,
                 body);
+    }
+
+    /** Tells the broker if a message has little time left, so that a quota does not delay it beyond its deadline. */
+    Request withDeadline(SendMessage request, Duration requestTimeout, Duration sendTimeout) {
+
+        // Retries are put back at the front of their lane, so the first message is the oldest or nearly so.
+        long leftNanos =
+                Math.min(requestTimeout.toNanos(), sendTimeout.toNanos() - (startNanos - sends.get(0).startNanos));
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(leftNanos);
+        return leftMillis >= ASSUMED_TIMEOUT_MILLIS
+                ? request
+                : new UrgentSend(request, Math.max(0, leftMillis - RESPONSE_MILLIS));
     }
 
     private ByteBuffer body(@Nullable ByteBuffer spare) {

@@ -235,7 +235,8 @@ final class TopicSender {
                 ? Collections.min(
                         List.of(context.requestTimeout(), settings.sendTimeout().dividedBy(3)))
                 : settings.sendTimeout();
-        CompletableFuture<Acknowledgement> request = rpc.callChecked(broker.address, message, timeout)
+        CompletableFuture<Acknowledgement> request = rpc.callChecked(
+                        broker.address, batch.withDeadline(message, timeout, settings.sendTimeout()), timeout)
                 .thenApply(response ->
                         Acknowledgement.of(response.ext(), batch.sends.size(), batch.sends.get(0).observed != null));
         inFlight.put(batch, request);

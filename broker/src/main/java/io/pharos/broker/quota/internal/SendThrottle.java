@@ -1,11 +1,14 @@
 package io.pharos.broker.quota.internal;
 
+import io.pharos.base.internal.TokenBucket;
 import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.UrgentSend;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.internal.PausableConnection;
 import java.util.List;
@@ -30,7 +33,6 @@ public final class SendThrottle {
     private static final int LARGE_BYTES = 256 << 10;
 
     private static final int LARGE_FACTOR = 4;
-    private static final int MAX_FRAME_BYTES = 16 << 20;
 
     private final Throttling shared;
     private final SendQueues queues;
@@ -69,18 +71,25 @@ public final class SendThrottle {
         if (usages.isEmpty() && queues.isEmpty()) {
             return handler.get();
         }
+        boolean oneWay = exchange.command().isOneWay();
+        if (send.batch() && !oneWay) {
+            checkBatch(usages, send);
+        }
         long now = shared.clock().monotonicNanos();
         Usages.Debt debt = shared.stopping().getAsBoolean() ? null : Usages.debt(usages, Direction.IN, now);
         SendQueues.Sender sender = SendQueues.Sender.of(exchange);
         long queuedNanos = queues.waitNanos(sender, now);
-        boolean oneWay = exchange.command().isOneWay();
 
         long ownNanos = debt == null || oneWay ? -1 : debt.nanos();
         if (ownNanos < 0 && queuedNanos < 0) {
             charge(usages, send, exchange, now);
             return handler.get();
         }
-        if (debt != null && ownNanos > shared.maxDelayNanos().getAsLong()) {
+        long maxNanos = Math.min(
+                shared.maxDelayNanos().getAsLong(),
+                TimeUnit.MILLISECONDS.toNanos(
+                        UrgentSend.maxDelayMillis(exchange.command().ext())));
+        if (debt != null && ownNanos > maxNanos) {
             throw rejection(exchange, debt, "the send would wait " + TimeUnit.NANOSECONDS.toMillis(ownNanos) + " ms");
         }
         long weight = weight(send);
@@ -107,6 +116,33 @@ public final class SendThrottle {
         return reply;
     }
 
+    /**
+     * Refuses a batch whose debt alone would get the following sends rejected. On this code, the Java client sends the
+     * messages one by one. A single message passes whatever its size, because it cannot be split.
+     */
+    private void checkBatch(List<Usage> usages, SendMessage send) {
+        int messages = usages.isEmpty() ? 0 : MessageCount.of(send);
+        if (messages > 1) {
+            for (Usage usage : usages) {
+                checkBatch(usage, Limit.MESSAGES_IN, messages);
+                checkBatch(usage, Limit.BYTES_IN, chargedBytes(send));
+            }
+        }
+    }
+
+    private void checkBatch(Usage usage, Limit limit, long amount) {
+        TokenBucket rate = usage.rate(limit);
+        double seconds = (Usage.BURST.toNanos() + shared.maxDelayNanos().getAsLong()) / 1e9;
+        long max = rate == null ? Long.MAX_VALUE : (long) (rate.perSecond() * seconds);
+        if (amount > max) {
+            shared.stats().rejected(usage, limit);
+            throw new RequestFailed(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    usage.exceeded(limit) + ", and the batch counts " + amount + "; send batches of at most " + max
+                            + (limit == Limit.BYTES_IN ? " bytes" : " messages") + ", or raise the quota");
+        }
+    }
+
     /** One user or topic may use half of the capacity. Its first send fits whatever its size. */
     private boolean hasRoom(AtomicLong share, long weight) {
         return delayedBytes.get() < capacityBytes && (share.get() == 0 || share.get() + weight <= capacityBytes / 2);
@@ -116,10 +152,10 @@ public final class SendThrottle {
         return (long) send.body().remaining() + send.properties().length();
     }
 
-    /** The send is refused later unless its header is right, and a wrong one must not run up a huge debt. */
+    /** A packed batch is refused later unless its header is right. */
     private static long chargedBytes(SendMessage send) {
         int unpacked = InnerBatch.isPacked(send) ? InnerBatch.size(send.properties()) : -1;
-        return unpacked < 0 ? bytes(send) : Math.min(unpacked, MAX_FRAME_BYTES);
+        return unpacked < 0 ? bytes(send) : unpacked;
     }
 
     private static long weight(SendMessage send) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What one user, topic or consumer group uses of its limits on this broker. Thread-safe. */
 final class Usage {
-    private static final Duration BURST = Duration.ofSeconds(1);
+    static final Duration BURST = Duration.ofSeconds(1);
 
     /** A bucket is full again five minutes after its last charge, at the latest. */
     private static final Duration MAX_DEBT = Duration.ofMinutes(5).minus(BURST);
