@@ -9,8 +9,8 @@ import java.util.List;
  * @param messages copies of the records, in log order
  * @param indexedMillis store time of the last indexed message; 0 for none
  * @param indexedOffset commit log offset of the last indexed message; 0 for none
- * @param unsearchedToMillis messages in the second tier up to this store time may be missing; -1 if the search is
- *     complete
+ * @param unsearchedToMillis messages up to this store time may be missing, because the search has reached a limit or the
+ *     second tier has failed; -1 if the search is complete
  */
 public record KeyMatches(
         List<MessageRecord> messages, long indexedMillis, long indexedOffset, long unsearchedToMillis) {

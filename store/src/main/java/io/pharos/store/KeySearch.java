@@ -6,23 +6,19 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.index.IndexHeader;
 import io.pharos.store.internal.index.KeyIndex;
+import io.pharos.store.internal.index.RecordKeys;
+import io.pharos.store.internal.tier.TierReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
- * Checks the candidates that the index finds for a key against their records, because hashes can collide. Not
- * thread-safe.
+ * Checks the candidates that the indexes find for a key against their records, because hashes can collide, and keeps the
+ * newest matches. Not thread-safe.
  */
-final class KeySearch {
+final class KeySearch implements TierReader.KeyCandidates {
     /** The size limit of a response. The first message is accepted whatever its size. */
     private static final int MAX_BYTES = 12 * 1024 * 1024;
 
@@ -32,13 +28,27 @@ final class KeySearch {
     /** Unpacking this much of a batch costs as much as a collision. */
     private static final int BYTES_PER_COLLISION = 64 << 10;
 
+    /** Batches whose ids differ only in their counter share an index entry. A search unpacks this much of them. */
+    private static final long MAX_NEIGHBOR_BYTES = 1L << 30;
+
+    /** So that all 65,536 values of a counter can be searched, however small their batches are. */
+    private static final int MIN_NEIGHBOR_BYTES = 16 << 10;
+
     private final QueueReader reader;
     private final KeyQuery query;
     private final long from;
-    private final List<MessageRecord> found = new ArrayList<>();
+    private final String indexedPart;
+
+    /** By log offset. */
+    private final NavigableMap<Long, MessageRecord> found = new TreeMap<>();
+
+    /** Older messages would not fit into the result. */
+    private long neededFrom;
+
     private long previousOffset;
     private long bytes;
     private int collisions;
+    private long neighborBytes;
     private long unsearchedToMillis = -1;
 
     /**
@@ -50,46 +60,30 @@ final class KeySearch {
         this.reader = reader;
         this.query = query;
         this.from = from;
+        neededFrom = query.most() > 0 ? from : Long.MAX_VALUE;
+        indexedPart = RecordKeys.indexedPartOf(query.key());
     }
 
     /** Searches both tiers. */
     KeyMatches in(KeyIndex index, boolean isBatchTopic) {
         int[] hashes = query.hashes(isBatchTopic);
-        NavigableMap<Long, MessageRecord> all = new TreeMap<>();
         for (int hash : hashes) {
             previousOffset = Long.MAX_VALUE;
             collisions = 0;
-            keepNewest(List.of());
             index.find(hash, query.fromMillis(), query.toMillis(), this::test);
-            found.forEach(record -> all.put(record.physicalOffset(), record));
-        }
-        if (hashes.length > 1) {
-            keepNewest(all.descendingMap().values());
         }
         searchTier(hashes);
-        found.sort(Comparator.comparingLong(MessageRecord::physicalOffset));
         IndexHeader last = index.last();
         return new KeyMatches(
-                List.copyOf(found),
+                List.copyOf(found.values()),
                 last == null ? 0 : last.endMillis(),
                 last == null ? 0 : last.end(),
                 unsearchedToMillis);
     }
 
-    /** Replaces the matches with as many records as the limits allow. */
-    private void keepNewest(Collection<MessageRecord> newestFirst) {
-        found.clear();
-        bytes = 0;
-        for (MessageRecord record : newestFirst) {
-            if (!wantsMore() || !keep(record.size(), () -> record)) {
-                break;
-            }
-        }
-    }
-
     /** Collects the messages of the record at an offset that match. Returns false to stop the search. */
     private boolean test(long physicalOffset) {
-        if (found.size() >= query.most() || physicalOffset < from || collisions >= MAX_COLLISIONS) {
+        if (physicalOffset < from || query.most() <= 0) {
             return false;
         }
         if (physicalOffset >= previousOffset) {
@@ -97,50 +91,99 @@ final class KeySearch {
             return true;
         }
         previousOffset = physicalOffset;
-        collisions++;
-        return reader.records().withRecord(physicalOffset, this::collect, true);
+        if (collisions >= MAX_COLLISIONS || neighborBytes >= MAX_NEIGHBOR_BYTES) {
+            leaveOut(reader.records().withRecord(physicalOffset, MessageRecord::storeMillis, query.toMillis()));
+            return false;
+        }
+        collisions += reader.records().withRecord(physicalOffset, this::collect, 1);
+        return physicalOffset > neededFrom;
     }
 
-    private boolean collect(MessageRecord record) {
+    @Override
+    public void offer(MessageRecord record) {
+        int unused = collect(record);
+    }
+
+    @Override
+    public long neededFrom() {
+        return neededFrom;
+    }
+
+    /** Keeps the messages of a record that match. Returns the number of collisions that it counts for. */
+    private int collect(MessageRecord record) {
         if (!query.topic().equals(record.topic())) {
-            return true;
+            return 1;
+        } else if (record.physicalOffset() + InnerBatch.messages(record) <= neededFrom) {
+            return 0;
         } else if (InnerBatch.isBatch(record.sysFlag())) {
             return collectMembers(record);
         } else if (!hasKey(record.properties())) {
-            return true;
+            return 1;
         }
-        collisions--;
-        return !isInRange(record) || !record.bodyIsIntact() || keep(record.size(), record::copy);
+        if (isInRange(record) && record.bodyIsIntact()) {
+            keep(record.copy());
+        }
+        return 0;
     }
 
-    private boolean collectMembers(MessageRecord record) {
+    private int collectMembers(MessageRecord record) {
         if (!isInRange(record) || !record.bodyIsIntact()) {
-            return true;
+            return 1;
         }
         BatchMembers members;
         try {
-            members = BatchMembers.of(record);
+            members = reader.batches().unpackOnce(record);
         } catch (IOException malformed) {
-            return true;
+            return 1;
         }
-        int before = found.size();
-        for (int i = members.count() - 1; i >= 0 && wantsMore(); i--) {
-            int member = i;
-            if (hasKey(members.properties(i)) && !keep(members.recordBytes(i), () -> members.record(member))) {
-                return false;
+        boolean hasMatch = false;
+        boolean hasNeighbor = false;
+        for (int i = members.count() - 1; i >= 0 && record.physicalOffset() + i >= neededFrom; i--) {
+            String properties = members.properties(i);
+            if (hasKey(properties)) {
+                hasMatch = true;
+                keep(members.record(i));
             }
+            hasNeighbor = hasNeighbor || hasNeighboringId(properties);
         }
-        collisions += found.size() > before ? -1 : members.heapBytes() / BYTES_PER_COLLISION;
-        return true;
+        if (!hasMatch && hasNeighbor) {
+            neighborBytes += Math.max(MIN_NEIGHBOR_BYTES, members.heapBytes());
+        }
+        return hasMatch || hasNeighbor ? 0 : 1 + members.heapBytes() / BYTES_PER_COLLISION;
+    }
+
+    private boolean hasNeighboringId(String properties) {
+        String id = MessageProperties.get(properties, MessageProperties.UNIQUE_KEY);
+        return id != null && id.length() == query.key().length() && id.startsWith(indexedPart);
     }
 
     private boolean isInRange(MessageRecord record) {
         return record.storeMillis() >= query.fromMillis() && record.storeMillis() <= query.toMillis();
     }
 
-    private boolean keep(int size, Supplier<MessageRecord> copy) {
-        bytes += size;
-        return (found.isEmpty() || bytes <= MAX_BYTES) && found.add(copy.get());
+    /** Adds a match, and drops the oldest ones that exceed a limit. */
+    private void keep(MessageRecord message) {
+        if (found.putIfAbsent(message.physicalOffset(), message) != null) {
+            return;
+        }
+        bytes += message.size();
+        while (found.size() > query.most() || (bytes > MAX_BYTES && found.size() > 1)) {
+            boolean isWanted = found.size() <= query.most();
+            MessageRecord oldest = found.pollFirstEntry().getValue();
+            bytes -= oldest.size();
+            neededFrom = Math.max(neededFrom, oldest.physicalOffset() + 1);
+            if (isWanted) {
+                leaveOut(oldest.storeMillis());
+            }
+        }
+        if (found.size() == query.most()) {
+            neededFrom = Math.max(neededFrom, found.firstKey());
+        }
+    }
+
+    /** Records that matches up to a store time may be missing. */
+    private void leaveOut(long toMillis) {
+        unsearchedToMillis = Math.max(unsearchedToMillis, Math.min(query.toMillis(), toMillis));
     }
 
     private boolean hasKey(String properties) {
@@ -156,28 +199,18 @@ final class KeySearch {
     private void searchTier(int[] hashes) {
         TierReads tier = reader.tier();
         long logStart = reader.logStart();
-        if (tier == null || logStart <= from || !wantsMore()) {
+        if (tier == null || logStart <= neededFrom) {
             return;
         }
-        Set<Long> known = found.stream().map(MessageRecord::physicalOffset).collect(Collectors.toSet());
+        boolean hasLocalMatch = !found.isEmpty();
         try {
-            unsearchedToMillis = tier.reader()
-                    .findByKey(
-                            query.topic(),
-                            hashes,
-                            query.fromMillis(),
-                            query.toMillis(),
-                            logStart,
-                            record -> known.contains(record.physicalOffset()) || (collect(record) && wantsMore()));
+            leaveOut(tier.reader()
+                    .findByKey(query.topic(), hashes, query.fromMillis(), query.toMillis(), logStart, this));
         } catch (IOException outage) {
-            if (known.isEmpty()) {
+            if (!hasLocalMatch) {
                 throw new UncheckedIOException(outage);
             }
-            unsearchedToMillis = Math.min(query.toMillis(), tier.reader().lastMillis());
+            leaveOut(tier.reader().lastMillis());
         }
-    }
-
-    private boolean wantsMore() {
-        return found.size() < query.most() && bytes <= MAX_BYTES;
     }
 }

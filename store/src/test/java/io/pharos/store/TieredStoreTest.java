@@ -36,7 +36,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -154,9 +153,9 @@ class TieredStoreTest {
                 clock.advance(Duration.ofSeconds(1));
             }
             List<Long> found = new ArrayList<>();
-            Predicate<MessageRecord> slowly = record -> {
+            TierReader.KeyCandidates slowly = record -> {
                 clock.advance(Duration.ofSeconds(1));
-                return found.add(record.queueOffset());
+                found.add(record.queueOffset());
             };
             int hash = RecordKeys.ofTag("T", "tag");
             long rest = tier.reader.findByKey("T", new int[] {hash}, 0, Long.MAX_VALUE, Long.MAX_VALUE, slowly);
@@ -165,6 +164,39 @@ class TieredStoreTest {
                     .isEqualTo(-1);
             assertThat(found).hasSize(20).doesNotHaveDuplicates();
         }
+    }
+
+    /** Each queue has several blocks, and the pack has them in another order than the log. */
+    @Test
+    void keySearchReturnsTheNewestMessagesAsOnTheLocalDisk() throws Exception {
+        try (MessageStore store = StoreRig.open(settings(1 << 20), clock);
+                TieredStore tier = new TieredStore(store, directory, 1)) {
+            for (int queueId : List.of(1, 0, 2, 0)) {
+                for (int i = 0; i < 32; i++) {
+                    store.append(StoreRig.message("T", queueId, "x".repeat(20_000)), true)
+                            .get();
+                }
+            }
+            long end = store.logEnd();
+            List<Integer> limits = List.of(1, 32, 40, 100, 200);
+            List<List<Long>> local =
+                    limits.stream().map(limit -> tagged(store, limit)).toList();
+            for (int i = 0; i < 2; i++) {
+                store.append(StoreRig.message("Filler", 0, "x".repeat(600_000)), true)
+                        .get();
+            }
+            tier.upload(topic -> 1);
+            await().until(() -> store.logStart() >= end);
+
+            assertThat(limits).map(limit -> tagged(store, limit)).isEqualTo(local);
+            assertThat(local).map(List::size).containsExactly(1, 32, 40, 100, 128);
+        }
+    }
+
+    private static List<Long> tagged(MessageStore store, int limit) {
+        return store.find(new KeyQuery("T", "tag", true, limit, 0, Long.MAX_VALUE)).messages().stream()
+                .map(MessageRecord::physicalOffset)
+                .toList();
     }
 
     @Test

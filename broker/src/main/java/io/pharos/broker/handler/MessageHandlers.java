@@ -67,37 +67,44 @@ public final class MessageHandlers {
     }
 
     private Reply byKey(QueryMessage request) {
+        int limit = Math.min(maxMessages.getAsInt(), request.unique() ? MAX_UNIQUE_KEY_RESULTS : request.maxNum());
+        // If the broker's own limit applies, one more match shows that it has ended the search.
+        boolean isCapped = !request.unique() && limit < request.maxNum();
         KeyQuery query = new KeyQuery(
                 request.topic(),
                 request.key(),
                 QueryMessage.TAG.equals(request.indexType()),
-                Math.min(maxMessages.getAsInt(), request.unique() ? MAX_UNIQUE_KEY_RESULTS : request.maxNum()),
+                isCapped ? limit + 1 : limit,
                 request.beginTimestamp(),
                 request.endTimestamp());
         MessageLookup.Matches found = lookup.find(query, Scope.UNEXPIRED);
-        KeyMatches matches = found.unfiltered();
-        ExtFields fields = fieldsOf(matches);
         List<MessageRecord> messages = found.messages();
+        long unsearchedToMillis = found.unfiltered().unsearchedToMillis();
+        if (isCapped && messages.size() > limit) {
+            unsearchedToMillis = Math.max(unsearchedToMillis, messages.get(0).storeMillis());
+            messages = messages.subList(1, messages.size());
+        }
+        ExtFields fields = fieldsOf(found.unfiltered(), unsearchedToMillis);
         if (messages.isEmpty()) {
             // Known clients show this text.
             return new Reply(
                     ResponseCode.QUERY_NOT_FOUND,
-                    matches.isComplete()
+                    unsearchedToMillis < 0
                             ? "can not find message, maybe time range not correct"
-                            : UnsearchedTier.describe(matches.unsearchedToMillis()),
+                            : UnsearchedTier.describe(unsearchedToMillis),
                     fields,
                     Command.NO_BODY);
         }
         return Reply.ok(fields, joined(messages));
     }
 
-    private static ExtFields fieldsOf(KeyMatches matches) {
+    private static ExtFields fieldsOf(KeyMatches matches, long unsearchedToMillis) {
         ExtFields.Builder fields = ExtFields.builder();
         new QueryMessage.Answer(matches.indexedMillis(), matches.indexedOffset())
                 .toExt()
                 .forEach(fields::put);
-        if (!matches.isComplete()) {
-            fields.put(UnsearchedTier.FIELD, matches.unsearchedToMillis());
+        if (unsearchedToMillis >= 0) {
+            fields.put(UnsearchedTier.FIELD, unsearchedToMillis);
         }
         return fields.build();
     }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/** Queries one broker by key. A broker searches only a part of its second tier for each request. */
+/** Queries one broker by key. A broker limits the work and the results of each request. */
 final class KeyPages {
     /** Each takes about 2 s. */
     private static final int MAX_REQUESTS = 15;

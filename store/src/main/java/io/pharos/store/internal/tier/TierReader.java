@@ -18,7 +18,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -303,15 +302,26 @@ public final class TierReader {
                 && (queue.queueId() == Window.NO_QUEUE || InnerBatch.endOffset(record) > minOffset(queue));
     }
 
+    /** Receives the records that may have a key. */
+    public interface KeyCandidates {
+        /** The record is shared, and must be copied to be kept. */
+        void offer(MessageRecord record);
+
+        /** The log offset before which no more records are needed. */
+        default long neededFrom() {
+            return 0;
+        }
+    }
+
     /**
-     * Proposes the records that may have a key: packs from the newest to the oldest, and each block's records backward.
+     * Proposes the records that may have a key, from the newest pack to the oldest. A pack is sorted by queue, so its
+     * records do not come in the order of the log.
      *
      * @param before only records before this log offset
-     * @param wantsMore receives a record, which it must copy to keep
      * @return the latest store time in the packs that the search's limits have left out; -1 if there are none
      */
     public long findByKey(
-            String topic, int[] hashes, long fromMillis, long toMillis, long before, Predicate<MessageRecord> wantsMore)
+            String topic, int[] hashes, long fromMillis, long toMillis, long before, KeyCandidates candidates)
             throws IOException {
         Catalog now = catalog.get();
         long began = clock.monotonicNanos();
@@ -321,7 +331,7 @@ public final class TierReader {
                 .sorted(Comparator.comparingLong(Pack::from).reversed())
                 .toList();
 
-        for (int i = 0; i < searched.size(); i++) {
+        for (int i = 0; i < searched.size() && searched.get(i).to() > candidates.neededFrom(); i++) {
             if (i == MAX_KEY_PACKS
                     || (i >= MIN_KEY_PACKS && clock.monotonicNanos() - began > KEY_SEARCH_TIME.toNanos())) {
                 return searched.stream()
@@ -332,26 +342,29 @@ public final class TierReader {
             }
             Pack pack = searched.get(i);
             Pack later = searched.get(Math.min(searched.size() - 1, i + 2 * TierPools.PREFETCH_THREADS));
-            boolean continues = counted(reader -> {
+            var unused = counted(reader -> {
                 NavigableSet<Integer> blocks = new TreeSet<>();
                 for (int hash : hashes) {
                     prefetch(() -> reader.prefetchKey(later, hash));
                     blocks.addAll(reader.lookUp(pack, reader.index(pack).keys(), hash, hash));
                 }
-                for (int block : blocks.descendingSet()) {
+                for (Integer block = blocks.pollLast(); block != null; block = blocks.pollLast()) {
                     List<MessageRecord> records = reader.records(pack, block, block);
                     for (int at = records.size() - 1; at >= 0; at--) {
                         MessageRecord record = records.get(at);
-                        if (record.physicalOffset() < before && isLive(now, pack, record) && !wantsMore.test(record)) {
-                            return false;
+                        if (record.physicalOffset() < before && isLive(now, pack, record)) {
+                            candidates.offer(record);
                         }
                     }
+                    MessageRecord first = records.get(0);
+                    if (first.physicalOffset() < candidates.neededFrom()) {
+                        // The earlier blocks of that queue are older still. Its first one may have other queues too.
+                        List<Run> runs = reader.runs(pack, queueOf(first));
+                        blocks.tailSet(runs.get(0).block(), false).clear();
+                    }
                 }
-                return true;
+                return pack;
             });
-            if (!continues) {
-                break;
-            }
         }
         return -1;
     }
