@@ -45,7 +45,7 @@ public record TierVerification(
             Long size = sizes.get(backup.key());
             if (size == null) {
                 missing.add(backup.key());
-            } else if (deep && !BackupArchive.download(objects, backup.key(), size, OutputStream.nullOutputStream())) {
+            } else if (deep && !isIntact(objects, backup, size)) {
                 corrupt.add(backup.key());
             }
         }
@@ -66,6 +66,15 @@ public record TierVerification(
             PackReader.verify(objects, pack);
             return true;
         } catch (CorruptPackException | NoSuchObjectException wrong) {
+            return false;
+        }
+    }
+
+    /** A backup that was replaced since the listing is gone, and no longer among the live keys. */
+    private static boolean isIntact(ObjectStore objects, Catalog.Backup backup, long size) throws IOException {
+        try {
+            return BackupArchive.download(objects, backup.key(), size, OutputStream.nullOutputStream());
+        } catch (NoSuchObjectException deleted) {
             return false;
         }
     }

@@ -2,6 +2,7 @@ package io.pharos.broker.tier.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.store.internal.object.ObjectStores;
 import io.pharos.store.internal.object.S3Settings;
@@ -9,6 +10,7 @@ import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,5 +83,41 @@ class BackupFailureTest {
         master.work();
         assertThat(master.tier.status().problem()).isEmpty();
         assertThat(master.catalog().uploadedTo()).isGreaterThanOrEqualTo(end);
+    }
+
+    @Test
+    void deepVerificationPassesWhileBackupsAreReplaced() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            master.send("T", 0, "m" + i);
+            master.work();
+        }
+        String oldest = master.catalog().backups().get(0).key();
+        bucket.responses = bytes -> {
+            bucket.responses = same -> same;
+            while (master.catalog().backups().get(0).key().equals(oldest)) {
+                master.send("T", 0, "later");
+                master.work();
+            }
+            return bytes;
+        };
+
+        TierVerification verification = master.tier.verify(true);
+
+        assertThat(bucket.head(oldest)).isEmpty();
+        assertThat(List.of(verification.missing(), verification.corrupt(), verification.strays()))
+                .allMatch(List::isEmpty);
+    }
+
+    @Test
+    void errorOfAnUploadShowsInTheStatus() {
+        master.send("T", 0, "m");
+        bucket.arm("put packs", 0, FaultyObjects.Fault.KILL_BEFORE);
+
+        assertThatThrownBy(master::work).isInstanceOf(Error.class);
+
+        assertThat(master.tier.status().problem()).contains("Killed");
+        assertThat(master.tier.status().uploadFailures()).isOne();
+        master.work();
+        assertThat(master.tier.status().problem()).isEmpty();
     }
 }
