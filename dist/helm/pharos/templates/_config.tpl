@@ -1,6 +1,7 @@
 {{/* The servers' configuration files. The start script adds the secrets, and the keys that differ between pods. */}}
 
 {{- define "pharos.conf.common" -}}
+strictConfig=true
 metricsAddress=0.0.0.0
 operatorAllow=127.0.0.0/8;::1;{{ join ";" .Values.podNetworks }}
 brokerAllow=127.0.0.0/8;::1;{{ join ";" .Values.podNetworks }}

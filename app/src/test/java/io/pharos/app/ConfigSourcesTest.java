@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,9 +59,19 @@ class ConfigSourcesTest {
                 "tls.server.authClient=true\ntls.server.need.client.auth=require",
                 "enableCreateSysGroup=false",
                 "rejectPullConsumerEnable=true",
-                "listenPort=99999"
+                "listenPort=99999",
+                "mirrorMaxLagSeconds=30s",
+                "mirrorMaxLagSeconds=",
+                "mirrorMaxLagSecond=30",
+                "mirrorStandby=yes",
+                "tieredBackup=yes",
+                "tieredLocalBytes=100GB",
+                "maxConnections=-1",
+                "inSyncReplicas=two",
+                "enableControllerMode=yes",
+                "strictConfig=yes"
             })
-    void securitySettingsAndPortsAreNeverGuessed(String line) throws IOException {
+    void safetySettingsAndPortsAreNeverGuessed(String line) throws IOException {
         assertThat(run("broker", "-p", "-c", file(line, "UTF-8"))).isEqualTo(ServerRun.FAILED);
         assertThat(err.toString()).contains(line.substring(0, line.indexOf('=')));
     }
@@ -72,6 +83,40 @@ class ConfigSourcesTest {
 
         assertThat(run(server, "-p", "-c", file(text, charset))).isZero();
         assertThat(out.toString().lines()).contains("listenPort=1234");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "maxMessageSize=8M",
+                "autoCreateTopicEnable=yes",
+                "diskMaxUsedSpaceRatio=99",
+                "deleteWhen=05;24",
+                "fileReserveTime=24",
+                "regionId=\"east\"",
+                "brokerClusterName=Orders # checked"
+            })
+    void strictModeRefusesWhatIsOtherwiseAWarning(String line) throws IOException {
+        assertThat(run("broker", "-p", "-c", file(line, "UTF-8"))).isZero();
+        err.getBuffer().setLength(0);
+
+        assertThat(run("broker", "-p", "-c", file(line + "\nstrictConfig=true", "UTF-8")))
+                .isEqualTo(ServerRun.FAILED);
+        assertThat(err.toString()).contains(line.substring(0, line.indexOf('=')));
+    }
+
+    @Test
+    void shippedFilesAreStrictAndValid() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("../dist/src/archive/conf"))) {
+            assertThat(files.filter(Files::isRegularFile)).isNotEmpty().allSatisfy(file -> {
+                out.getBuffer().setLength(0);
+                String server = file.endsWith("nameserver.conf") ? "nameserver" : "broker";
+                assertThat(run(server, "-p", "-c", file.toString()))
+                        .as("%s", err)
+                        .isZero();
+                assertThat(out.toString().lines()).contains("strictConfig=true");
+            });
+        }
     }
 
     @Test

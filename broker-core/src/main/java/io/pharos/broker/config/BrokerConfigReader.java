@@ -58,6 +58,9 @@ public final class BrokerConfigReader {
     /** From system properties. As in Apache RocketMQ, these win over the file. */
     private final Map<String, String> diskRatios = new HashMap<>();
 
+    /** Invalid input that was left out, which {@code strictConfig} refuses. */
+    private final List<String> ignored = new ArrayList<>();
+
     BrokerConfigReader() {}
 
     /** Reads the system properties that Apache RocketMQ reads, including {@code user.home} and the TLS settings. */
@@ -87,7 +90,7 @@ public final class BrokerConfigReader {
             diskRatios.put(key.name(), key.parse(percent).toString());
             settings.flags(diskRatios);
         } catch (IllegalArgumentException invalid) {
-            settings.remark("system property rocketmq.broker." + key + " is ignored: use a fraction from 0.35 to 0.99");
+            ignored.add("system property rocketmq.broker." + key + " is ignored: use a fraction from 0.35 to 0.99");
         }
     }
 
@@ -118,7 +121,7 @@ public final class BrokerConfigReader {
                 var unused = RetentionSettings.hours(hour);
                 hours.add(hour);
             } catch (IllegalArgumentException invalid) {
-                settings.remark("key " + key + ": entry ignored: " + invalid.getMessage());
+                ignored.add("key " + key + ": entry ignored: " + invalid.getMessage());
             }
         }
         settings.set(key, hours.isEmpty() ? key.defaultValue() : String.join(";", hours), "file");
@@ -171,6 +174,8 @@ public final class BrokerConfigReader {
      * @throws InvalidConfig with a list of all problems
      */
     public BrokerConfig build() throws InvalidConfig {
+        ignored.forEach(settings.get(ServerKeys.STRICT) ? settings::problem : settings::remark);
+        ignored.clear();
         settings.setDefault(ServerKeys.LISTEN_PORT, PORT);
         settings.setDefault(ServerKeys.BLACK_LIST, BLACK_LIST);
         if (nameServers != null) {

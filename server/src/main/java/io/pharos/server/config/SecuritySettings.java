@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds settings that look as if they restricted access, and would not. */
+/** Finds settings that look as if they restricted access or protected messages, and would not. */
 final class SecuritySettings {
     private static final int MAX_TYPOS = 2;
 
@@ -34,7 +34,12 @@ final class SecuritySettings {
             "tls.server.need.client.auth",
             "tls.server.authClient",
             "tls.client.authServer",
-            "tls.client.verifyHostName");
+            "tls.client.verifyHostName",
+            "strictConfig",
+            "mirrorStandby",
+            "mirrorMaxLagSeconds",
+            "tieredStoreUrl",
+            "tieredBackup");
 
     /** Other word orders. The first is the key of Apache RocketMQ's proxy. */
     private static final Map<String, String> ALIASES = Map.of(

@@ -148,6 +148,11 @@ public final class ServerKeys {
             text("tls.protocols", "", Use.PLACE, "TLS versions, separated by commas.");
 
     // Specific to Pharos
+    public static final ConfigKey<Boolean> STRICT = flag(
+            "strictConfig",
+            false,
+            Use.START,
+            "An unknown key, or a value that would be repaired, fails the startup instead of causing a warning.");
     public static final ConfigKey<Long> EVENT_LOOP_THREADS = number(
             "eventLoopThreads", 0, 0, THREADS, Use.START, "Event loops; 0 means half of the processors, one to four.");
     public static final ConfigKey<Long> MAX_CONNECTIONS =

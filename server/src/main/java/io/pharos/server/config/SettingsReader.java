@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +51,16 @@ public final class SettingsReader {
     private static final long METRICS_PORT_OFFSET = 10_000;
 
     private static final long MAX_PORT = 65_535;
+    private static final Pattern UNIT_IN_NAME = Pattern.compile("Seconds|Millis|Bytes");
 
     private final KeyCatalog catalog;
     private final Map<ConfigKey<?>, Object> values = new HashMap<>();
     private final Map<String, String> extras = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
+    /** The remarks about input that was ignored or repaired, which {@code strictConfig} turns into problems. */
+    private final List<String> guesses = new ArrayList<>();
+
     private String home = ".";
 
     public SettingsReader(KeyCatalog catalog) {
@@ -129,9 +136,9 @@ public final class SettingsReader {
 
     private void fileEntry(String name, String written, String source) {
         ConfigKey<?> key = name.equals(USE_TLS) ? ServerKeys.TLS_ENABLE : catalog.find(name);
-        String value = key == null
-                ? written
-                : FileValues.repair(key, written, warning -> remark("key " + name + " in " + source + ": " + warning));
+        String where = "key " + name + " in " + source + ": ";
+        FileValues repairs = new FileValues(text -> remark(where + text), text -> guess(where + text));
+        String value = key == null ? written : repairs.repair(key, written);
         if (value != null) {
             entry(name, value, source);
         }
@@ -151,8 +158,20 @@ public final class SettingsReader {
         try {
             values.put(key, key.parse(value));
         } catch (IllegalArgumentException refused) {
-            problem(key.name() + "=[" + Quoted.bounded(value) + "] in " + source + ": " + refused.getMessage());
+            problem(key.name() + "=[" + Quoted.bounded(value) + "] in " + source + ": " + refused.getMessage()
+                    + unitHint(key, value));
         }
+    }
+
+    private static String unitHint(ConfigKey<?> key, String value) {
+        if (!(key.defaultValue() instanceof Long) || !value.strip().matches("[0-9.]+ ?\\p{Alpha}+")) {
+            return "";
+        }
+        Matcher unit = UNIT_IN_NAME.matcher(key.name());
+        return ", without a unit"
+                + (unit.find()
+                        ? " (" + unit.group().toLowerCase(Locale.ROOT).replace("millis", "milliseconds") + ")"
+                        : "");
     }
 
     /** Sets a key if no source has set it. */
@@ -186,6 +205,11 @@ public final class SettingsReader {
         remarks.add(remark);
     }
 
+    private void guess(String remark) {
+        remark(remark);
+        guesses.add(remark);
+    }
+
     /**
      * Validates and returns the settings.
      *
@@ -201,6 +225,10 @@ public final class SettingsReader {
         checkTransport(settings);
         checkAccess(settings);
         problems.addAll(checks.apply(settings));
+        if (get(ServerKeys.STRICT) && !guesses.isEmpty()) {
+            problem("strictConfig=true refuses what is otherwise a warning (" + String.join("; ", guesses)
+                    + "); correct that, or set strictConfig=false");
+        }
         if (!problems.isEmpty()) {
             throw new InvalidConfig(problems);
         }
@@ -304,7 +332,7 @@ public final class SettingsReader {
             if (!SecuritySettings.looksSecret(name)) {
                 extras.put(name, value);
             }
-            remark(catalog.unknown(name, " in " + source));
+            guess(catalog.unknown(name, " in " + source));
             return;
         }
         set(key, value, source);
