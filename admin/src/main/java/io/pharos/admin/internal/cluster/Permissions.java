@@ -9,13 +9,17 @@ import java.util.Locale;
 public final class Permissions {
     private Permissions() {}
 
+    public static boolean canRead(int permission) {
+        return (permission & Permission.READ) != 0;
+    }
+
     public static boolean canWrite(int permission) {
         return (permission & Permission.WRITE) != 0;
     }
 
     /** {@code rw}, {@code r}, {@code w} or {@code none}. */
     public static String format(int permission) {
-        String text = ((permission & Permission.READ) != 0 ? "r" : "") + (canWrite(permission) ? "w" : "");
+        String text = (canRead(permission) ? "r" : "") + (canWrite(permission) ? "w" : "");
         return text.isEmpty() ? "none" : text;
     }
 

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.message;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.OffsetTable;
+import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
@@ -207,6 +208,11 @@ public final class DeadLetters {
         TopicConfig topic = discovery.readableTopics(broker, name).get(name);
         if (topic == null) {
             return List.of();
+        }
+        if (!Permissions.canRead(topic.permission())) {
+            // Older Apache RocketMQ brokers create it so.
+            throw AdminException.rejected("topic " + name + " is not readable on " + broker.name()
+                    + "; run 'pharos topic update " + name + " --permission rw', and then this command again");
         }
         List<QueueCursor> cursors = new ArrayList<>();
         for (QueueRange range : broker.ranges(topic)) {
