@@ -75,6 +75,7 @@ public final class Groups {
     /**
      * Moves a group to the first message of a topic that was stored at or after a time. {@link Instant#EPOCH} selects the
      * oldest retained message. Consumers may be online. Every server must be running, and the group must not be broadcasting.
+     * A time in the future is refused.
      */
     public void resetOffsets(String group, String topic, Instant time) {
         reset(group, topic, time);

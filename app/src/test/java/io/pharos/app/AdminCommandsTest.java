@@ -94,6 +94,8 @@ class AdminCommandsTest {
                 .contains("redelivers 0 messages and skips 3");
         assertThat(cluster.expect(2, "group reset readers -t lagging --to 1h").out())
                 .contains("redelivers 2 messages and skips 0");
+        assertThat(cluster.ok("group reset readers -t lagging --to 20200615120000 --dry-run"))
+                .contains("at or after 2020-06-1", "redelivers 2 messages and skips 0");
         assertThat(cluster.ok("group describe readers"))
                 .contains("offline, lag 3", "lagging broker-a 0 2 5 3")
                 .containsPattern("0 2 5 3 \\d+[ms]");
@@ -101,6 +103,34 @@ class AdminCommandsTest {
         assertThat(a.offsets().get("readers", "lagging", 0)).isZero();
         cluster.ok("group delete readers -y");
         assertThat(cluster.ok("group list")).doesNotContain("readers");
+    }
+
+    @Test
+    void writeOnlyDeadLetterTopicGetsARemedyThatWorks() {
+        cluster.ok("group create old");
+        cluster.ok("topic create failing -q 1 -b broker-a");
+        TestCluster.sendBack(a, "old", send(a, "failing", "letter"), -1);
+        a.putTopic(a.topics().get("%DLQ%old").withPermission(2));
+        String remedy = "topic update %DLQ%old --permission rw";
+
+        assertThat(List.of(cluster.fails("dlq list old"), cluster.fails("dlq resend old -y")))
+                .allMatch(error -> error.contains("'pharos " + remedy + "'"));
+
+        cluster.ok(remedy);
+        assertThat(cluster.ok("dlq list old")).contains("letter");
+        assertThat(cluster.ok("dlq resend old -y")).contains("1 resent");
+    }
+
+    @Test
+    void searchByKeyContinuesBeyondTheBrokersLimit() {
+        cluster.ok("topic create keyed -q 1 -b broker-a");
+        for (int i = 0; i < 70; i++) {
+            send(a, "keyed", "found", "KEYS=k");
+        }
+
+        assertThat(cluster.ok("message find keyed --key k --limit 100").lines())
+                .filteredOn(line -> line.contains("found"))
+                .hasSize(70);
     }
 
     @Test
@@ -268,6 +298,11 @@ class AdminCommandsTest {
                 "2|topic delete orders|--yes",
                 "2|group create a.b|must be 1 to 255",
                 "2|group reset billing -t orders --to soon|--to must be",
+                "2|group reset billing -t orders --to 29991229210525 -y|in the future",
+                "2|group reset billing -t orders --to 202612292105 -y|--to must be",
+                "2|lite reset orders a -g billing --to 1769846400 -y|--to must be",
+                "2|lite reset orders a -g billing --to 2999-01-01 -y|in the future",
+                "2|produce orders x --delay 30|such as 30s",
                 "2|message find orders|give either --id",
                 "2|message find orders --from 1m --to 1h|after its end",
                 "2|drain|BROKER",

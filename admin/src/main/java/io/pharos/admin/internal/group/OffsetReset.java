@@ -15,10 +15,12 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class OffsetReset {
     private static final int ALL_QUEUES = -1;
     private static final long LATEST = -1;
+
+    /** The time may come from a host whose clock is ahead of this one. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
     private final Discovery discovery;
     private final String group;
@@ -57,6 +62,9 @@ public final class OffsetReset {
         this.topic = topic;
         this.time = time;
         ResourceNames.checkTopic(topic);
+        if (time != null) {
+            requirePast(time, client.clock());
+        }
         if (new GroupAdmin(client).describe(scope, group).value().broadcasting()) {
             throw AdminException.rejected("group " + group + " is broadcasting: its members keep their own offsets");
         }
@@ -65,6 +73,14 @@ public final class OffsetReset {
         this.moves = client.map(
                 found.value().keySet(),
                 broker -> plan(broker, requireNonNull(found.value().get(broker))));
+    }
+
+    /** Refuses a reset to the future, which would skip all messages. */
+    public static void requirePast(Instant time, Clock clock) {
+        if (time.isAfter(Instant.ofEpochMilli(clock.wallMillis()).plus(MAX_CLOCK_SKEW))) {
+            throw AdminException.invalid("the time " + time + " is in the future, so the reset would skip all messages;"
+                    + " check its time zone, or reset to latest");
+        }
     }
 
     public List<Move> preview() {

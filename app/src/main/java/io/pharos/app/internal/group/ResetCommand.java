@@ -45,13 +45,14 @@ final class ResetCommand extends DestructiveCommand {
 
     @Override
     protected int run() throws IOException {
-        OffsetReset reset = new OffsetReset(admin(), scope.get(), group, topic, time());
+        Instant time = time();
+        OffsetReset reset = new OffsetReset(admin(), scope.get(), group, topic, time);
         warnOfDeadGroups(scope.get());
         List<OffsetReset.Move> moves = reset.preview();
         if (dryRun) {
-            return output().report("preview", new Partial<>(moves, List.of()), this::print);
+            return output().report("preview", new Partial<>(moves, List.of()), all -> print(all, time));
         }
-        print(moves);
+        print(moves, time);
         confirm("reset group " + group + " in topic " + topic);
         return output().outcomes(reset.apply());
     }
@@ -68,11 +69,14 @@ final class ResetCommand extends DestructiveCommand {
         }
     }
 
-    private void print(List<OffsetReset.Move> moves) {
+    private void print(List<OffsetReset.Move> moves, @Nullable Instant time) {
         Table table = new Table("BROKER", "QUEUE", "FROM", "TO", "REDELIVERED", "SKIPPED");
         moves.forEach(move ->
                 table.row(move.broker(), move.queueId(), move.from(), move.to(), move.redelivered(), move.skipped()));
         output().table(table);
+        if (time != null && time.isAfter(Instant.EPOCH)) {
+            output().line("The group resumes at the first message stored at or after " + Times.describe(time) + ".");
+        }
         output().line("The reset redelivers "
                 + moves.stream().mapToLong(OffsetReset.Move::redelivered).sum() + " messages and skips "
                 + moves.stream().mapToLong(OffsetReset.Move::skipped).sum() + ".");

@@ -26,7 +26,8 @@ final class DelayOption {
     /** A timer if all brokers have timers; otherwise the delay level of that length. */
     static UnaryOperator<Message> delay(String text, AdminClient admin) {
         if (text.matches("\\d{1,3}")) {
-            return message -> message.withDelayLevel(Integer.parseInt(text));
+            int level = requireLevel(Integer.parseInt(text), admin);
+            return message -> message.withDelayLevel(level);
         }
         Duration delay;
         try {
@@ -48,18 +49,32 @@ final class DelayOption {
         return message -> message.withDelayLevel(levels.iterator().next());
     }
 
+    /** A broker would use its last level for a higher number, which was probably meant as seconds. */
+    private static int requireLevel(int level, AdminClient admin) {
+        for (DelayLevels table : new Discovery(admin)
+                .query(Scope.ALL, BrokerClient::delayLevels)
+                .value()
+                .values()) {
+            if (level > table.count()) {
+                throw AdminException.invalid("--delay: a number is a delay level, and the last one is " + table.count()
+                        + "; for a duration, add a unit, such as " + level + "s");
+            }
+        }
+        return level;
+    }
+
     static UnaryOperator<Message> deliverAt(String text, AdminClient admin) {
         Instant time;
         try {
             // Other options read a duration as "ago".
-            if (!text.matches("\\d{4}-.*|\\d{12,14}")) {
-                throw new TypeConversionException("no time");
+            if (!text.matches("\\d{4}-.*|\\d{13,14}")) {
+                throw new TypeConversionException(
+                        "'" + Quoted.bounded(text)
+                                + "' is not a time such as 2026-01-31T08:00:00Z or epoch milliseconds; for a duration, use --delay");
             }
             time = Times.instant(text, admin.clock());
         } catch (TypeConversionException malformed) {
-            throw AdminException.invalid(
-                    "--deliver-at: '" + Quoted.bounded(text)
-                            + "' is not a time such as 2026-01-31T08:00:00Z or epoch milliseconds; for a duration, use --delay");
+            throw AdminException.invalid("--deliver-at: " + malformed.getMessage());
         }
         if (!allHaveTimers(admin)) {
             throw AdminException.rejected(

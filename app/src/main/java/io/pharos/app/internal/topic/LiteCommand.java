@@ -1,5 +1,6 @@
 package io.pharos.app.internal.topic;
 
+import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.topic.LiteTopicAdmin;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
@@ -10,10 +11,12 @@ import io.pharos.app.internal.cli.Times;
 import io.pharos.protocol.internal.lite.LiteSubscription;
 import io.pharos.protocol.internal.lite.ResetLiteOffset;
 import java.io.IOException;
+import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** The verbs of {@code pharos lite}. */
 @Command(
@@ -100,13 +103,20 @@ public final class LiteCommand extends CommandGroup {
 
         @Override
         protected int run() throws IOException {
-            ResetLiteOffset request = new ResetLiteOffset(group, topic, name, start());
-            confirm("reset group " + group + " in lite topic " + name + " to " + target);
+            LiteSubscription.Start start = start();
+            ResetLiteOffset request = new ResetLiteOffset(group, topic, name, start);
+            String understood = switch (start.type()) {
+                case TIMESTAMP -> Times.describe(Instant.ofEpochMilli(start.value()));
+                case OFFSET -> "offset " + target;
+                default -> target;
+            };
+            confirm("reset group " + group + " in lite topic " + name + " to " + understood);
             return output().outcomes(new LiteTopicAdmin(admin()).reset(scope.get(), request));
         }
 
         private LiteSubscription.Start start() {
-            if (target.matches("[0-9]{1,11}")) {
+            // More digits could also be a date or epoch seconds.
+            if (target.matches("(?!20[0-9]{6}$)[0-9]{1,9}")) {
                 return new LiteSubscription.Start(LiteSubscription.Start.Type.OFFSET, Long.parseLong(target));
             }
             return switch (target) {
@@ -114,11 +124,20 @@ public final class LiteCommand extends CommandGroup {
                     new LiteSubscription.Start(LiteSubscription.Start.Type.POLICY, LiteSubscription.Start.MIN);
                 case "latest" ->
                     new LiteSubscription.Start(LiteSubscription.Start.Type.POLICY, LiteSubscription.Start.MAX);
-                default ->
-                    new LiteSubscription.Start(
-                            LiteSubscription.Start.Type.TIMESTAMP,
-                            Times.instant(target, admin().clock()).toEpochMilli());
+                default -> new LiteSubscription.Start(LiteSubscription.Start.Type.TIMESTAMP, time().toEpochMilli());
             };
+        }
+
+        private Instant time() {
+            Instant time;
+            try {
+                time = Times.instant(target, admin().clock());
+            } catch (TypeConversionException malformed) {
+                throw usage("--to must be earliest, latest, an offset that cannot be mistaken for a time, or a time: "
+                        + malformed.getMessage());
+            }
+            OffsetReset.requirePast(time, admin().clock());
+            return time;
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.testkit.ManualClock;
 import java.time.Instant;
+import java.time.ZoneId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +28,32 @@ class TimesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "30", "1769846400", "2026-02-30", "99999999999999999999d"})
+    @ValueSource(
+            strings = {
+                "",
+                "30",
+                "1769846400",
+                "2026-02-30",
+                "99999999999999999999d",
+                "202601310800",
+                "20260131",
+                "20261331080000",
+                "20260131080000000"
+            })
     void rejectsAmbiguousOrImpossibleTimes(String text) {
         assertThatThrownBy(() -> Times.instant(text, clock)).isInstanceOf(TypeConversionException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"20260131160000", "2026-01-31#16:00:00:000", "2026-01-31#16:00:00", "2026-01-31 16:00"})
+    void readsTheFormsOfApacheRocketMqAsLocalTimes(String text) {
+        assertThat(Times.instant(text, clock, ZoneId.of("Asia/Shanghai"))).isEqualTo("2026-01-31T08:00:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2026-10-25T02:30,occurs twice", "20260329023000,does not exist"})
+    void rejectsALocalTimeAtAChangeOfTheClocks(String text, String cause) {
+        assertThatThrownBy(() -> Times.instant(text, clock, ZoneId.of("Europe/Berlin")))
+                .hasMessageContainingAll(cause, "add an offset");
     }
 }

@@ -170,7 +170,7 @@ public final class Input {
             return null;
         }
         try {
-            Instant time = text.matches("\\d{12,14}")
+            Instant time = text.matches("\\d{13}")
                     ? Instant.ofEpochMilli(Long.parseLong(text))
                     : OffsetDateTime.parse(text).toInstant();
             if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST_TIME)) {
