@@ -226,6 +226,23 @@ class ApplyCommandTest {
     }
 
     @Test
+    void otherSpellingsWithOneMeaningAreUnderstood() throws Exception {
+        String file = """
+                topics:
+                  first: {attributes: {message.type: fifo, reserve.time: 3d}}
+                  second: {attributes: {+message.type: DELAY, queue.type: batchcq}}
+                quotas:
+                  topics: {first: {bytesIn: 10MB}}
+                """;
+
+        apply(0, file, "");
+
+        assertThat(exported().replace("'", "").replace("\"", ""))
+                .contains("message.type: FIFO", "reserve.time: 72", "message.type: DELAY", "BatchCQ", "10000000");
+        assertThat(apply(0, file, "")).startsWith("No changes.");
+    }
+
+    @Test
     void deletingNeedsTheFlagAndAConfirmation() throws Exception {
         apply(0, example, "");
         String before = exported();
@@ -260,7 +277,7 @@ class ApplyCommandTest {
                         "line 10: user shop is new on broker-a and needs its secret"),
                 List.of("allow: Pub", "allow: Write", "line 13: unknown action [Write]"),
                 List.of("[10.1.0.0/16]", "[]", "line 13: a value is missing"),
-                List.of("10MiB", "10MB", "line 22: [10MB] is no amount"));
+                List.of("10MiB", "10M", "line 22: [10M] is no amount"));
         for (List<String> fault : faults) {
             assertThat(apply(1, example.replace(fault.get(0), fault.get(1)), ""))
                     .contains("cluster.yaml, " + fault.get(2))

@@ -50,8 +50,8 @@ class QuotaCommandsTest {
             assertThat(cluster.fails("quota delete --topic Clicks")).contains("Clicks");
             assertThat(cluster.expect(2, "quota set --topic T --connections 1").err())
                     .contains("set it for a user");
-            assertThat(cluster.expect(2, "quota set --user u --bytes-in 1MB").err())
-                    .contains("10MiB");
+            assertThat(cluster.expect(2, "quota set --user u --bytes-in 1M").err())
+                    .contains("10MB");
             assertThat(cluster.expect(2, "quota set --user u").err()).contains("at least one");
             assertThat(cluster.expect(2, "quota set --messages-in 1").err()).contains("--user");
         }

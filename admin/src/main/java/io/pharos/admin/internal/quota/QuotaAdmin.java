@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +31,7 @@ import java.util.stream.Collectors;
 
 /** Sets, lists and deletes quotas. Each broker group stores its own, so a change goes to all of them. */
 public final class QuotaAdmin {
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,16})|(\\d{1,6})([KMG])iB");
+    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,16})|(\\d{1,6}) ?([kKMG])(i?)B");
 
     private final Discovery discovery;
 
@@ -56,7 +57,7 @@ public final class QuotaAdmin {
         }
     }
 
-    /** Reads a whole number with an optional binary unit, or {@code unlimited}. */
+    /** Reads a whole number with an optional decimal or binary unit, or {@code unlimited}. */
     public static long parseAmount(String text) {
         if (text.equals("unlimited") || text.equals("-1")) {
             return Limit.UNLIMITED;
@@ -64,11 +65,13 @@ public final class QuotaAdmin {
         Matcher parts = AMOUNT.matcher(text);
         if (!parts.matches()) {
             throw AdminException.invalid(
-                    "[" + Quoted.bounded(text) + "] is no amount; write 1000, 64KiB, 10MiB, 1GiB or unlimited");
+                    "[" + Quoted.bounded(text) + "] is no amount; write 1000, 64KiB, 10MB, 1GiB or unlimited");
         }
-        return parts.group(1) != null
-                ? Long.parseLong(text)
-                : Long.parseLong(parts.group(2)) << (10 * ("KMG".indexOf(parts.group(3)) + 1));
+        if (parts.group(1) != null) {
+            return Long.parseLong(text);
+        }
+        int power = "KMG".indexOf(parts.group(3).toUpperCase(Locale.ROOT)) + 1;
+        return Long.parseLong(parts.group(2)) * (long) Math.pow(parts.group(4).isEmpty() ? 1_000 : 1_024, power);
     }
 
     /** Empty if the broker has no support for quotas. */

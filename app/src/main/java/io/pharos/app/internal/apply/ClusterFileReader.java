@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.internal.access.SecretText;
+import io.pharos.app.internal.cli.AttributeText;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
@@ -98,7 +99,11 @@ final class ClusterFileReader {
 
     /** Null if the key is missing. */
     static @Nullable Map<String, String> attributes(Map<String, YamlValue> keys) {
-        return section(keys.get("attributes"), (key, text) -> text.text());
+        return optional(keys.get("attributes"), attributes -> {
+            Map<String, String> written = new LinkedHashMap<>();
+            attributes.members().forEach((key, value) -> written.put(key, value.text()));
+            return AttributeText.normalize(written);
+        });
     }
 
     private ClusterFile.User user(String name, YamlValue value) {

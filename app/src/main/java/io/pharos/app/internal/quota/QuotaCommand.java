@@ -54,7 +54,7 @@ public final class QuotaCommand extends CommandGroup {
         }
     }
 
-    /** A whole number with an optional binary unit, or {@code unlimited}. */
+    /** A whole number with an optional unit, or {@code unlimited}. */
     static final class Amount implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {

@@ -3,13 +3,12 @@ package io.pharos.app.internal.topic;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.app.internal.cli.AttributeText;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -54,23 +53,13 @@ final class TopicSettingsOptions {
             description = "How long messages are kept: whole hours or days, such as 12h or 30d, forever, or default.")
     private @Nullable String retention;
 
-    private static long hours(String retention) {
-        Matcher parts = Pattern.compile("([1-9][0-9]{0,5})([hd])").matcher(retention);
-        if (parts.matches()) {
-            return Long.parseLong(parts.group(1)) * (parts.group(2).equals("d") ? 24 : 1);
-        }
-        return switch (retention) {
-            case "forever" -> ReserveTime.FOREVER_HOURS;
-            case "default" -> -1;
-            default ->
-                throw AdminException.invalid(
-                        "--retention must be whole hours or days, such as 12h or 30d, or forever, or default");
-        };
-    }
-
     TopicChange get() {
+        attributes = new TreeMap<>(AttributeText.normalize(attributes));
         if (retention != null) {
-            attributes.put(ReserveTime.ATTRIBUTE, Long.toString(hours(retention)));
+            long hours = AttributeText.retentionHours(retention)
+                    .orElseThrow(() -> AdminException.invalid(
+                            "--retention must be whole hours or days, such as 12h or 30d, or forever, or default"));
+            attributes.put(ReserveTime.ATTRIBUTE, Long.toString(hours));
         }
         if (batched != null) {
             attributes.put(TopicType.ATTRIBUTE, batched ? TopicType.BATCHED : TopicType.ORDINARY);

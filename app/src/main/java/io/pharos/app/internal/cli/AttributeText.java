@@ -1,0 +1,68 @@
+package io.pharos.app.internal.cli;
+
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.message.TopicType;
+import io.pharos.protocol.internal.storage.ReserveTime;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Converts the attributes of topics and groups, as people write them, to the form that brokers store. */
+public final class AttributeText {
+    private AttributeText() {}
+
+    /** A value that is not understood stays as it is, so that the broker's rules explain it. */
+    public static Map<String, String> normalize(Map<String, String> written) {
+        Map<String, String> attributes = new LinkedHashMap<>();
+        written.forEach((key, value) -> {
+            // mqadmin marks an attribute that it sets with a plus sign.
+            String name = key.startsWith("+") ? key.substring(1) : key;
+            if (attributes.put(name, valueOf(name, value)) != null) {
+                throw AdminException.invalid("attribute [" + Quoted.bounded(name) + "] appears twice; remove one");
+            }
+        });
+        return attributes;
+    }
+
+    private static String valueOf(String name, String value) {
+        return switch (name) {
+            case "message.type", "cleanup.policy" -> value.toUpperCase(Locale.ROOT);
+            case TopicType.ATTRIBUTE ->
+                Stream.of(TopicType.ORDINARY, TopicType.BATCHED)
+                        .filter(value::equalsIgnoreCase)
+                        .findFirst()
+                        .orElse(value);
+            case ReserveTime.ATTRIBUTE -> orElse(retentionHours(value), value);
+            case LiteTopics.EXPIRATION_ATTRIBUTE -> orElse(minutes(value), value);
+            default -> value;
+        };
+    }
+
+    private static String orElse(OptionalLong number, String value) {
+        return number.isPresent() ? Long.toString(number.getAsLong()) : value;
+    }
+
+    private static OptionalLong minutes(String text) {
+        return text.matches("[1-9][0-9]{0,3}[mhd]")
+                ? OptionalLong.of(Times.duration(text).toMinutes())
+                : OptionalLong.empty();
+    }
+
+    /** Reads {@code 12h}, {@code 30d}, {@code forever} or {@code default}, which is -1. */
+    public static OptionalLong retentionHours(String text) {
+        if (text.matches("[1-9][0-9]{0,5}[hd]")) {
+            long count = Long.parseLong(text.substring(0, text.length() - 1));
+            return OptionalLong.of(text.endsWith("d") ? Duration.ofDays(count).toHours() : count);
+        }
+        return switch (text) {
+            case "forever" -> OptionalLong.of(ReserveTime.FOREVER_HOURS);
+            case "default" -> OptionalLong.of(-1);
+            default -> OptionalLong.empty();
+        };
+    }
+}
