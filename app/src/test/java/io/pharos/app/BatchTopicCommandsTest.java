@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +79,11 @@ class BatchTopicCommandsTest {
 
     @Test
     void commandsOfTheGuideWorkAsTyped() throws IOException {
-        Path events = Files.writeString(directory.resolve("events.jsonl"), "{\"page\":\"/cart\"}\n{\"page\":\"/\"}\n");
+        Path events = Files.write(
+                directory.resolve("events.jsonl"),
+                IntStream.range(0, 20_000)
+                        .mapToObj(i -> "{\"page\":\"/" + i + "\"}")
+                        .toList());
         List<String> commands = Files.readString(Path.of("../docs/applications/batch-topics.md"))
                 .lines()
                 .filter(line -> line.startsWith("pharos "))
@@ -89,6 +94,17 @@ class BatchTopicCommandsTest {
         cluster.ok(commands.get(0));
         assertThat(cluster.ok(commands.get(1))).containsPattern("batch topic: \\d+ bytes stored per message");
         assertThat(cluster.ok(commands.get(2))).contains("TYPE").containsPattern("Clicks .*batch,\\d+\\.\\dx");
+    }
+
+    @Test
+    void perfReportsNoCompressionThatRepeatedLinesHaveInflated() throws IOException {
+        Path few = Files.writeString(directory.resolve("few.jsonl"), "{\"page\":\"/cart\"}\n{\"page\":\"/\"}\n");
+
+        TestCluster.Result result =
+                cluster.expect(0, "perf produce --topic events --seconds 1 --rate 50 --file " + few);
+
+        assertThat(result.out()).doesNotContain("times fewer");
+        assertThat(result.err()).contains("compression not measured", "256 KiB");
     }
 
     @Test

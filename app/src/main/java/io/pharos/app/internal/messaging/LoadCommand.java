@@ -55,6 +55,11 @@ abstract class LoadCommand extends MessagingCommand {
     /** Connects, calls {@link #begin}, and generates the load. */
     abstract void load(PharosClient client) throws IOException, InterruptedException;
 
+    /** Whether a batch may have had the same body twice, so that it compressed better than real messages would. */
+    boolean hasRepeatedBodies() {
+        return false;
+    }
+
     @Override
     final String topic() {
         return topic;
@@ -111,7 +116,7 @@ abstract class LoadCommand extends MessagingCommand {
                 ? null
                 : new Latency(millis(50), millis(90), millis(99), millis(99.9), millis(100));
         Report report = new Report(
-                messages, failed, elapsed, messages / elapsed, bytes / elapsed / (1 << 20), latency, storage());
+                messages, failed, elapsed, messages / elapsed, bytes / elapsed / (1 << 20), latency, reportedStorage());
         if (output().isJson()) {
             output().json(report);
         } else {
@@ -143,6 +148,16 @@ abstract class LoadCommand extends MessagingCommand {
             }
         }
         return failed == 0 ? DONE : FAILED;
+    }
+
+    private @Nullable Storage reportedStorage() {
+        Storage storage = storage();
+        if (storage != null && storage.batched() && hasRepeatedBodies()) {
+            output().notice("compression not measured: the lines of --file were repeated within a batch, which"
+                    + " inflates it; use a file of at least 256 KiB");
+            return null;
+        }
+        return storage;
     }
 
     /** Null if no broker reports it, for example to a user who may only send. */

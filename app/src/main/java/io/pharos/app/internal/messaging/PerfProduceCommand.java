@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
         name = "produce",
         description = "Sends random bodies, or the lines of a file. Latency is from send to acknowledgement.")
 final class PerfProduceCommand extends LoadCommand {
-    /** More than a compressor looks back, so that a repeated body does not compress. */
-    private static final int RANDOM_BYTES = 256 << 10;
+    /** The largest batch of the producer. A body that is repeated after this many bytes is in another batch. */
+    private static final int BATCH_BYTES = 256 << 10;
 
     private static final int MAX_RANDOM_BODIES = 16_384;
     private static final int MAX_FILE_BYTES = 16 << 20;
@@ -32,11 +32,18 @@ final class PerfProduceCommand extends LoadCommand {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "Sends its lines in turn, to see how your messages compress. At most 16 MiB.")
+            description = "Sends its lines in turn, to see how your messages compress. Use 256 KiB to 16 MiB.")
     private @Nullable Path file;
 
     @Option(names = "--in-flight", paramLabel = "N", description = "Maximum unacknowledged messages. Default: 2000.")
     private int inFlight = 2000;
+
+    private boolean hasRepeatedBodies;
+
+    @Override
+    boolean hasRepeatedBodies() {
+        return hasRepeatedBodies;
+    }
 
     @Override
     void load(PharosClient client) throws IOException, InterruptedException {
@@ -45,6 +52,7 @@ final class PerfProduceCommand extends LoadCommand {
         }
         List<Message> messages =
                 bodies().stream().map(body -> Message.of(topic(), body)).toList();
+        boolean fitsInABatch = file != null && Files.size(file) < BATCH_BYTES;
         Producer producer = producer(client).start();
         // The first send connects and may create the topic. If it fails, there is nothing to measure.
         producer.send(messages.get(0));
@@ -57,6 +65,7 @@ final class PerfProduceCommand extends LoadCommand {
             if (remainingNanos() <= 0) {
                 break;
             }
+            hasRepeatedBodies = fitsInABatch && index >= messages.size();
             Message message = messages.get((int) (index % messages.size()));
             int bytes = message.bodyBuffer().remaining();
             CompletableFuture<SendReceipt> unused = producer.sendAsync(message).whenComplete((receipt, failure) -> {
@@ -74,7 +83,7 @@ final class PerfProduceCommand extends LoadCommand {
     private List<byte[]> bodies() throws IOException {
         if (file == null) {
             return Stream.generate(this::randomBody)
-                    .limit(Math.min(MAX_RANDOM_BODIES, RANDOM_BYTES / size + 1))
+                    .limit(Math.min(MAX_RANDOM_BODIES, BATCH_BYTES / size + 1))
                     .toList();
         } else if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
             throw usage("--file must be a file of at most 16 MiB");
