@@ -18,6 +18,7 @@ import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.remoting.TlsClientConfig;
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -192,6 +193,7 @@ final class ReplicaRig implements AutoCloseable {
                                 "namesrvAddr=" + addresses(),
                                 "storePathRootDir=" + directory(machine),
                                 "mappedFileSizeCommitLog=" + SEGMENT,
+                                BusyMachine.SETTING,
                                 "mappedFileSizeConsumeQueue=20000",
                                 "maxHashSlotNum=1000",
                                 "maxIndexNum=4000",

@@ -2,6 +2,7 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.testkit.BusyMachine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -58,6 +59,8 @@ final class ServerProcess implements AutoCloseable {
                 directory.toString(),
                 "--set",
                 "metricsPort=-1",
+                "--set",
+                BusyMachine.SETTING,
                 "--set",
                 "mappedFileSizeCommitLog=1048576"));
     }

@@ -34,6 +34,7 @@ import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -103,6 +104,7 @@ final class TestCluster implements AutoCloseable {
                 addresses(),
                 "storePathRootDir",
                 directory.resolve(name).toString()));
+        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
         flags.putAll(Map.of(
                 "mappedFileSizeCommitLog",
                 "1048576",

@@ -15,6 +15,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,6 +76,7 @@ final class BrokerRig implements AutoCloseable {
                 "20000",
                 "storePathRootDir",
                 folder.toString()));
+        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
         }

@@ -17,6 +17,7 @@ import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +59,7 @@ final class LocalCluster implements AutoCloseable {
                 "100000",
                 "maxMessageSize",
                 "100000"));
+        keys.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
         brokerKeys = keys;
         startBroker(Map.of());
         raw = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);

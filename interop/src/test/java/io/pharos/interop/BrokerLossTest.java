@@ -10,6 +10,7 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
 import io.pharos.suite.internal.Tags;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,12 +26,9 @@ import org.junit.jupiter.api.Test;
 class BrokerLossTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     private static final int DEADLINE_SECONDS = 5;
-    /** The seconds within which a restored broker must register. These brokers register every ten seconds. */
-    private static final int RESTORED_SECONDS = 15;
 
     private static final Lab LAB = new Lab(BrokerLossTest.class);
-    private static final NameServer OURS = LAB.subject(
-            Map.of("supportActingMaster", "true", "restoredRouteDeadlineSeconds", Integer.toString(RESTORED_SECONDS)));
+    private static final NameServer OURS = LAB.subject(Map.of("supportActingMaster", "true"));
     private static final NameServer THEIRS =
             LAB.nameServer(NameServer.Kind.STOCK, Map.of("supportActingMaster", "true"));
     private static final String BOTH = OURS.address() + ";" + THEIRS.address();
@@ -111,16 +109,18 @@ class BrokerLossTest {
     }
 
     @Test
-    void aRestoredBrokerThatStaysAwayIsDroppedAtItsDeadline() {
+    void aRestoredBrokerThatStaysAwayIsDroppedAtItsDeadline() throws IOException {
         awaitSnapshot();
         OURS.child().kill();
         SINGLE.child().kill();
+        Path configuration = OURS.child().directory().resolve("namesrv.conf");
+        String settings = Files.readString(configuration);
+        Files.writeString(configuration, settings + "restoredRouteDeadlineSeconds=1\n");
         OURS.restart();
-        assertThat(OURS.route("single").code()).isZero();
-        await("the end of the broker that is away")
-                .atMost(Duration.ofSeconds(RESTORED_SECONDS + 15))
-                .until(() -> OURS.route("single").code() == Requests.TOPIC_NOT_EXIST);
-        assertThat(OURS.route("group").code()).isZero();
+        Files.writeString(configuration, settings);
+
+        await("the cause").until(() -> removals("single", "did not come back") == 1);
+        await("the route").until(() -> OURS.route("single").code() == Requests.TOPIC_NOT_EXIST);
         SINGLE.restart();
     }
 

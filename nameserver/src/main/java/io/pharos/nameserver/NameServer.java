@@ -325,6 +325,11 @@ public final class NameServer implements AutoCloseable {
         LOG.info("name server stopped");
     }
 
+    /** Lets a {@link #close} in another thread go on without waiting for the rest of its grace period. */
+    void endGracePeriod() {
+        server.close();
+    }
+
     /** The timer outlives the writer, to which it submits the scans. Also waits for a submission in progress. */
     private void stopScanning() {
         scanning.cancel();

@@ -43,6 +43,9 @@ class GracefulStopTest {
     private static final int TOPIC_NOT_EXIST = 17;
     private static final int GO_AWAY = 1500;
     private static final int LAST_VERSION_WITHOUT_GO_AWAY = 475;
+    /** The test ends this grace period itself, so that it races against no deadline. */
+    private static final int UNTIL_ENDED = 170;
+
     private static final GetRouteInfo ROUTE = new GetRouteInfo("nobody", true, false, null);
 
     @TempDir
@@ -50,7 +53,7 @@ class GracefulStopTest {
 
     @Test
     void gracePeriodRejectsNewRequestsButServesOlderPeers() throws Exception {
-        try (NameServerRig rig = graceful(5);
+        try (NameServerRig rig = graceful(UNTIL_ENDED);
                 Peer newer = new Peer(rig.server().port());
                 Peer older = new Peer(rig.server().port())) {
             assertThat(newer.call(Command.VERSION, ROUTE).code()).isEqualTo(TOPIC_NOT_EXIST);
@@ -67,8 +70,10 @@ class GracefulStopTest {
             assertThat(rig.metric("rocketmq_rpc_latency_milliseconds_count")).isGreaterThanOrEqualTo(5);
             newer.hangUp();
             older.hangUp();
+            rig.server().endGracePeriod();
             stop.get(60, TimeUnit.SECONDS);
-
+        }
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             assertThat(rig.call(new GetKvConfig("ns", "old")).ext().get("value"))
                     .isEqualTo("v");
@@ -78,13 +83,14 @@ class GracefulStopTest {
 
     @Test
     void pharosClientGetsGoAwayAndNewConnectionsAreRefused() throws Exception {
-        try (NameServerRig rig = graceful(5)) {
+        try (NameServerRig rig = graceful(UNTIL_ENDED)) {
             int port = rig.server().port();
             assertThat(rig.call(ROUTE).code()).isEqualTo(TOPIC_NOT_EXIST);
             CompletableFuture<Void> stop = CompletableFuture.runAsync(rig.server()::close);
 
             Awaitility.await().until(() -> rig.call(ROUTE).code() == GO_AWAY);
             Awaitility.await().until(() -> isRefused(port));
+            rig.server().endGracePeriod();
             stop.get(60, TimeUnit.SECONDS);
         }
     }

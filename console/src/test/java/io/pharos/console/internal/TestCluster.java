@@ -29,6 +29,7 @@ import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -138,6 +139,7 @@ final class TestCluster implements AutoCloseable {
                 "mappedFileSizeConsumeQueue", "20000",
                 "diskMaxUsedSpaceRatio", "95",
                 "permissionGraceSeconds", "0"));
+        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
         flags.putAll(Map.of("maxHashSlotNum", "1000", "maxIndexNum", "40000"));
         flags.putAll(settings);
         Broker broker = Broker.start(BrokerConfig.reader().flags(flags).build(), Clock.system());

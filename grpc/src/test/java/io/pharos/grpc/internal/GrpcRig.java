@@ -45,6 +45,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -100,6 +101,7 @@ final class GrpcRig implements AutoCloseable {
                 "mappedFileSizeCommitLog", "33554432",
                 "mappedFileSizeConsumeQueue", "20000",
                 "storePathRootDir", directory.toString()));
+        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
         }

@@ -7,6 +7,8 @@ import static io.pharos.interop.broker.Checks.settledAfter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alibaba.fastjson2.JSON;
+import com.alibaba.fastjson2.JSONObject;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
@@ -17,6 +19,9 @@ import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.suite.internal.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Tags.SCALED)
 class DeliveryTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    /** Apache RocketMQ persists offsets every five seconds. */
-    private static final Duration OFFSETS_ON_DISK =
-            Broker.Kind.subject() == Broker.Kind.PHAROS ? Duration.ofSeconds(3) : Duration.ofSeconds(7);
 
     private static final List<String> WAYS_TO_SEND = List.of("sync", "async", "oneway", "batch", "ordered");
     private static final List<String> WAYS_TO_CONSUME =
@@ -67,6 +69,17 @@ class DeliveryTest {
     @AfterAll
     static void close() {
         LAB.close();
+    }
+
+    /** The sum of the offsets in the broker's file, for the group that has the topic's name. */
+    private static long storedOffsets(String topic) throws IOException {
+        Path file = BROKER.child().directory().resolve("store/config/consumerOffset.json");
+        JSONObject offsets = JSON.parseObject(Files.readString(file))
+                .getJSONObject("offsetTable")
+                .getJSONObject(topic + "@" + topic);
+        return offsets.values().stream()
+                .mapToLong(offset -> ((Number) offset).longValue())
+                .sum();
     }
 
     private static String topic(String name) {
@@ -209,7 +222,7 @@ class DeliveryTest {
                 .containsExactlyInAnyOrderElementsOf(numbers(300, 100));
 
         receiver.stop("third");
-        await("offsets on the disk").pollDelay(OFFSETS_ON_DISK).until(() -> true);
+        BROKER.awaiting("offsets on the disk").until(() -> storedOffsets(topic) == 400);
         BROKER.child().kill();
         // Otherwise the old route could be mistaken for the registration of the new process.
         await("the removal of the route")

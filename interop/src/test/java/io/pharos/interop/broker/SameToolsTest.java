@@ -88,6 +88,9 @@ class SameToolsTest {
         assertThat(theirs.ended()).as("theirs %s", theirs).isEqualTo(ours.ended());
         assertThat(withoutLaterTopics(OURS.printed().normal(withoutLogOffsets(ours.out()), measured)))
                 .isEqualTo(withoutLaterTopics(THEIRS.printed().normal(withoutLogOffsets(theirs.out()), measured)));
+        if (line.startsWith("queryMsgByUniqueKey") && line.contains("{msg}")) {
+            assertThat(ours.out()).as("ours %s", ours).isNotBlank();
+        }
         if (line.startsWith("!")) {
             assertThat(OURS.printed().codes(ours.err()))
                     .contains("CODE: ")

@@ -77,7 +77,13 @@ final class ToolsFixture {
     /** Runs a line of the table. */
     MqAdmin.Outcome run(String line) {
         int seconds = line.contains("@") ? ENDLESS_SECONDS : SECONDS;
-        return admin.run(seconds, server.address(), words(line));
+        if (!line.contains("queryMsgByUniqueKey")) {
+            return admin.run(seconds, server.address(), words(line));
+        }
+        // This sub-command works only once in a process, because it keeps a client that it has shut down.
+        try (MqAdmin fresh = lab.mqAdmin()) {
+            return fresh.run(seconds, server.address(), words(line));
+        }
     }
 
     /** The broker's settings in the file that a release's tools write. */

@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,6 +49,8 @@ final class ApacheBroker {
         keys.put("maxIndexNum", "4000");
         keys.put("diskMaxUsedSpaceRatio", "95");
         keys.put("autoCreateTopicEnable", "false");
+        keys.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
+        keys.put("waitTimeMillsInSendQueue", BusyMachine.WRITE_TIMEOUT);
         keys.put("registerNameServerPeriod", "10000");
         // By default release 5.5.0 takes a quarter of a core for these two when it is idle, and a whole one as it
         // starts.

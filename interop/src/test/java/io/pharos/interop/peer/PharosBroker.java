@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +29,7 @@ final class PharosBroker {
         keys.put("autoCreateTopicEnable", "false");
         keys.put("registerNameServerPeriod", "10000");
         keys.put("metricsPort", "0");
+        keys.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
         keys.putAll(spec.options());
         Path file = directory.resolve("broker.conf");
         try {

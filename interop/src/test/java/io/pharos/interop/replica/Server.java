@@ -2,6 +2,7 @@ package io.pharos.interop.replica;
 
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
+import io.pharos.testkit.BusyMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,9 @@ final class Server {
         this.directory = directory;
         List<String> arguments = new ArrayList<>(
                 List.of(command, "--listen", address, "--data", directory.toString(), "--set", "metricsPort=-1"));
+        if (command.equals("broker")) {
+            arguments.addAll(List.of("--set", BusyMachine.SETTING));
+        }
         settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
         launcher = build -> lab.pharos(prefix, build, arguments);
         process = launcher.apply(classpath);
