@@ -490,7 +490,7 @@ public final class MessageStore implements AutoCloseable {
 
     /** Discards the messages that wait for a topic, which may have no queue yet. {@link #deleteQueues} then persists this. */
     public void beginAnew(String topic) {
-        queues.beginAnew(topic);
+        queues.beginAnew(topic, logEnd());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.pharos.store;
 
 import io.pharos.base.FileOps;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.LogScanner;
@@ -38,6 +39,7 @@ final class StoreReplica implements ReplicaLog {
     private final Truncation truncation;
     private final CorruptRecords corrupt;
     private final Fillers fillers;
+    private final DelayLevels delays;
     private final boolean crashed;
     private volatile long firstCorrupt;
     private @Nullable Path corruptionFile;
@@ -51,7 +53,8 @@ final class StoreReplica implements ReplicaLog {
             CorruptRecords corrupt,
             StoreSettings settings,
             boolean crashed) {
-        fillers = new Fillers(settings.root().resolve("damaged"), settings.delays());
+        delays = settings.delays();
+        fillers = new Fillers(settings.root().resolve("damaged"), delays);
         this.corrupt = corrupt;
         log = opened.log();
         queues = opened.queues();
@@ -180,13 +183,17 @@ final class StoreReplica implements ReplicaLog {
     }
 
     @Override
-    public LogBase base() throws IOException {
+    public LogBase baseFor(long replicaStart) throws IOException {
         long start = log.start();
+        long shared = Math.max(start, replicaStart);
         Map<String, Map<Integer, Long>> empty = new HashMap<>();
-        for (QueueKey name : start == 0 ? Set.<QueueKey>of() : queues.names()) {
+        for (QueueKey name : shared == 0 ? Set.<QueueKey>of() : queues.names()) {
             ConsumeQueue queue = queues.find(name.topic(), name.queueId());
-            long min = queue == null ? 0 : queue.min(start);
-            if (queue != null && min > 0 && min >= queue.readable()) {
+            if (queue == null) {
+                continue;
+            }
+            long min = shared == start ? queue.min(start) : queue.endBefore(shared);
+            if (min > 0 && min >= queue.readable()) {
                 empty.computeIfAbsent(name.topic(), topic -> new HashMap<>()).put(name.queueId(), min);
             }
         }
@@ -212,6 +219,11 @@ final class StoreReplica implements ReplicaLog {
         });
         // Otherwise recovery would dispatch the records that were skipped.
         truncation.writeManifest();
+    }
+
+    @Override
+    public void adoptDeletions(Map<String, Long> topics, LogBase base) throws IOException {
+        truncation.adoptDeletions(topics, base, delays);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.pharos.store;
 
 import io.pharos.base.EventLoop;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.LogScanner;
 import io.pharos.store.internal.log.RawBatch;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -99,7 +101,12 @@ final class Truncation {
         opened.keys().truncate(offset);
         synchronized (queues) {
             for (ConsumeQueue queue : affected) {
-                queue.truncate(queue.endBefore(offset));
+                long end = queue.endBefore(offset);
+                if (end == 0) {
+                    // The removed records may have made it a batch topic's queue.
+                    queue.clear();
+                }
+                queue.truncate(end);
                 queues.trim();
             }
         }
@@ -203,6 +210,21 @@ final class Truncation {
                 throw new UncheckedIOException(failure);
             }
         }
+    }
+
+    /** Until the checkpoint, the manifest has the old deletions, so the work is repeated after a crash. */
+    void adoptDeletions(Map<String, Long> masters, LogBase base, DelayLevels delays) throws IOException {
+        flusher.flushAll();
+        exclusively(() -> {
+            try {
+                new DeletionSync(log, queues, delays, writer.tracker(), base).adopt(masters);
+            } catch (IOException failure) {
+                // The log has records that the queues lack.
+                writer.failed(failure);
+                throw failure;
+            }
+            checkpoint();
+        });
     }
 
     void writeManifest() throws IOException {

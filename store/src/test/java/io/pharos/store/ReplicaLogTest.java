@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -336,6 +337,68 @@ class ReplicaLogTest {
             slave.deleteQueuesBefore("T", deletedAt);
             assertThat(StoreRig.bodies(slave, "T", 0)).containsExactly("new");
             assertThat(slave.hasQueue("T", 1)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void truncatedDeletionIsUndoneBackToTheMastersDeletion(boolean killed) throws IOException {
+        Path root = settings("old").root();
+        try (MessageStore master = slave(settings("master"))) {
+            try (MessageStore old = StoreRig.open(settings("old"))) {
+                send(old, 0, "deleted for good").join();
+                old.deleteQueues("T", () -> {});
+                IntStream.range(0, 200)
+                        .forEach(i -> send(old, i % 2, i + "x".repeat(999)).join());
+                copy(old, master, new Random(1));
+                master.deleteQueuesBefore("T", old.begun("T"));
+                old.append(StoreRig.message("other", 0, "tail"), true).join();
+                old.deleteQueues("T", () -> {});
+                send(old, 2, "abandoned").join();
+
+                old.log().fence("slave");
+                old.log().truncate(master.logEnd());
+                if (killed) {
+                    StoreRig.copy(root, directory.resolve("killed"));
+                }
+            }
+            try (MessageStore old = slave(settings(killed ? "killed" : "old"))) {
+                old.log()
+                        .adoptDeletions(
+                                master.log().deletedTopics(), master.log().base());
+                assertSameQueues(old, master);
+                StoreRig.copy(old.settings().root(), directory.resolve("afterwards"));
+            }
+            try (MessageStore old = slave(settings("afterwards"))) {
+                assertSameQueues(old, master);
+            }
+        }
+    }
+
+    private static void assertSameQueues(MessageStore replica, MessageStore master) throws IOException {
+        assertThat(replica.log().queues()).isEqualTo(master.log().queues()).hasSize(2);
+        assertThat(replica.log().deletedTopics()).isEqualTo(master.log().deletedTopics());
+        assertThat(byKey(replica)).isEqualTo(byKey(master)).hasSize(200);
+        for (int queue = 0; queue < 2; queue++) {
+            assertThat(StoreRig.bodies(replica, "T", queue)).isEqualTo(StoreRig.bodies(master, "T", queue));
+        }
+    }
+
+    @Test
+    void undoneDeletionKeepsTheEndOfAQueueWithoutLocalMessages() throws IOException {
+        try (MessageStore master = StoreRig.open(settings("master"));
+                MessageStore slave = slave(settings("slave"))) {
+            IntStream.range(0, 3).forEach(i -> send(master, 1, "early").join());
+            IntStream.range(0, 100)
+                    .forEach(i -> send(master, 0, "x".repeat(999)).join());
+            slave.log().startAt(new LogBase(StoreRig.SEGMENT, Map.of("T", Map.of(1, 3L))));
+            copy(master, slave, new Random(1));
+            slave.deleteQueues("T", () -> {});
+
+            slave.log().adoptDeletions(Map.of(), master.log().baseFor(StoreRig.SEGMENT));
+
+            assertThat(slave.maxOffset("T", 0)).isEqualTo(100);
+            assertThat(slave.maxOffset("T", 1)).isEqualTo(3);
         }
     }
 

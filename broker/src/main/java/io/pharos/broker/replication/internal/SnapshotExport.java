@@ -45,19 +45,19 @@ public final class SnapshotExport {
     /** The response's body. The session must have been checked. */
     byte[] fetch(FetchSnapshot request) {
         try {
-            return request.file().isEmpty() ? export(request.session()) : read(request);
+            return request.file().isEmpty() ? export(request.session(), request.position()) : read(request);
         } catch (IOException failure) {
             LOG.error("snapshot for a slave failed", failure);
             throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "the master cannot make a snapshot; see its log");
         }
     }
 
-    private byte[] export(long session) throws IOException {
+    private byte[] export(long session, long slaveStart) throws IOException {
         Path directory = directoryOf(session);
         SnapshotFiles.delete(directory);
         Files.createDirectories(directory);
         exported.add(session);
-        LogBase base = log.base();
+        LogBase base = log.baseFor(slaveStart);
         long offset = state.snapshots().export(directory);
         Files.write(directory.resolve(SnapshotFiles.BASE), new SnapshotFiles.Base(base, log.deletedTopics()).encode());
         Files.write(directory.resolve(MasterQueues.FILE), MasterQueues.of(log).encode());

@@ -146,9 +146,11 @@ public final class SnapshotImport implements SlaveState {
     /** The log gets its first record only afterwards, so an interrupted copy is repeated. */
     @Override
     public boolean copyFrom(String master, long session) throws IOException {
-        FetchSnapshot.Manifest manifest = FetchSnapshot.Manifest.decode(
-                peers.get(master, new FetchSnapshot(session, "", 0), TIMEOUT).body());
-        if (log.end() > log.start() && manifest.offset() < log.start()) {
+        long start = log.end() > log.start() ? log.start() : 0;
+        FetchSnapshot.Manifest manifest =
+                FetchSnapshot.Manifest.decode(peers.get(master, new FetchSnapshot(session, "", start), TIMEOUT)
+                        .body());
+        if (manifest.offset() < start) {
             return false;
         }
         SnapshotFiles.delete(directory);
@@ -165,7 +167,7 @@ public final class SnapshotImport implements SlaveState {
                 log.startAt(base.log());
                 state.rewind();
             }
-            log.skipDeleted(base.deletedTopics());
+            log.adoptDeletions(base.deletedTopics(), base.log());
             state.snapshots().install(directory, manifest.offset());
         } finally {
             SnapshotFiles.delete(directory);

@@ -229,7 +229,7 @@ final class SimLog implements ReplicaLog {
     }
 
     @Override
-    public LogBase base() {
+    public LogBase baseFor(long replicaStart) {
         throw new UnsupportedOperationException();
     }
 
@@ -305,6 +305,11 @@ final class SimLog implements ReplicaLog {
 
     @Override
     public void skipDeleted(Map<String, Long> topics) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void adoptDeletions(Map<String, Long> topics, LogBase base) {
         throw new UnsupportedOperationException();
     }
 

@@ -11,6 +11,8 @@ import java.util.List;
 /**
  * FETCH_SNAPSHOT (31082): copies the master's state to a slave. Without a file name, the master takes a snapshot and
  * responds with its {@link Manifest}. With one, it responds with a part of that file.
+ *
+ * @param position in the file. Without a file name, the start of the slave's log, or 0 if it is empty
  */
 public record FetchSnapshot(long session, String file, long position) implements Request {
     public static final RequestSpec<FetchSnapshot> SPEC = new RequestSpec<>(

@@ -488,11 +488,9 @@ public final class Queues {
                 .toList();
     }
 
-    /**
-     * Assigns all existing records of a topic, such as messages that wait to be delivered to it, to a deleted topic.
-     */
-    public void beginAnew(String topic) {
-        begun.put(topic, log.end());
+    /** Assigns exactly the records before an offset, also those that wait for delivery, to a deleted topic. */
+    public void beginAnew(String topic, long logOffset) {
+        begun.put(topic, logOffset);
     }
 
     /** Records of a topic before an offset of the log belong to a deleted topic of the same name. */
@@ -543,7 +541,7 @@ public final class Queues {
                 topic,
                 List.copyOf(removed),
                 (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
-        beginAnew(topic);
+        beginAnew(topic, log.end());
         return true;
     }
 

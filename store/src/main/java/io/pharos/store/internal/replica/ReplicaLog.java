@@ -73,7 +73,12 @@ public interface ReplicaLog extends RepairableLog {
     long append(long offset, ByteBuffer bytes) throws IOException;
 
     /** The base for an empty replica. Reads every queue. */
-    LogBase base() throws IOException;
+    default LogBase base() throws IOException {
+        return baseFor(0);
+    }
+
+    /** The base for a replica whose log starts at an offset. A queue without a later message counts as empty. */
+    LogBase baseFor(long replicaStart) throws IOException;
 
     /** Gives an empty log its base. */
     void startAt(LogBase base) throws IOException;
@@ -83,6 +88,14 @@ public interface ReplicaLog extends RepairableLog {
 
     /** Durably adopts another replica's {@link #deletedTopics} for the records that are yet to come. */
     void skipDeleted(Map<String, Long> topics) throws IOException;
+
+    /**
+     * Durably replaces {@link #deletedTopics} with the master's, and rebuilds the queues that this changes. It may read
+     * the whole log. Nothing may be appended meanwhile.
+     *
+     * @param base the master's {@link #baseFor} this log
+     */
+    void adoptDeletions(Map<String, Long> topics, LogBase base) throws IOException;
 
     /** The queues that have or had messages. Reads every queue. */
     Set<QueueKey> queues() throws IOException;
@@ -96,7 +109,10 @@ public interface ReplicaLog extends RepairableLog {
      */
     List<QueueKey> clearQueues(Set<QueueKey> names, long before) throws IOException;
 
-    /** Durably removes the records from a record boundary on, with their queue and index entries. Their appends fail. */
+    /**
+     * Durably removes the records from a record boundary on, with their queue and index entries. Their appends fail. If
+     * they have deleted a topic, {@link #adoptDeletions} brings its queues back.
+     */
     void truncate(long offset) throws IOException;
 
     /** This replica is about to append as a master. Each queue's present end counts as its end at startup from now on. */
