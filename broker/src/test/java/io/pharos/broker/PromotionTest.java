@@ -83,6 +83,20 @@ class PromotionTest {
     }
 
     @Test
+    void migratedMasterDoesNotStartWhileAnotherMasterServes() throws Exception {
+        store("1 ASYNC_MASTER true\n");
+        Broker serving = group.start(0);
+        Broker witness = group.slave(2);
+        group.awaitSlaves(serving, 1);
+
+        assertThatThrownBy(() -> group.slave(1)).hasMessageContainingAll("serves the group now", "empty directory");
+
+        witness.close();
+        serving.close();
+        assertThat(stage(group.slave(1))).isEqualTo(Stage.MASTER);
+    }
+
+    @Test
     void recordOfANewerBuildFailsStartup() throws Exception {
         store("1 ASYNC_MASTER true more\n");
 

@@ -19,7 +19,9 @@ import io.pharos.protocol.broker.TopicStats;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.route.KvTable;
@@ -86,6 +88,16 @@ public final class ApacheMaster {
         }
     }
 
+    /** Whether a broker responds, and is not paused by a migration. */
+    public static boolean isInService(String address, Peers peers) {
+        try {
+            return !new ApacheFence(config(address, peers)).isSet();
+        } catch (IOException | RequestFailed failure) {
+            LOG.warn("registered master not checked address=[{}] reason=[{}]", address, failure.getMessage());
+            return false;
+        }
+    }
+
     private Map<String, String> runtimeInfo() throws IOException {
         return KvTable.decode(get(new GetBrokerRuntimeInfo())).table();
     }
@@ -108,9 +120,13 @@ public final class ApacheMaster {
 
     /** The master's configuration. */
     public Map<String, String> config() throws IOException {
+        return config(address, peers);
+    }
+
+    private static Map<String, String> config(String address, Peers peers) throws IOException {
         Properties config = new Properties();
         config.load(new StringReader(StandardCharsets.UTF_8
-                .decode(get(new GetBrokerConfig()))
+                .decode(peers.get(address, new GetBrokerConfig(), TIMEOUT).body())
                 .toString()
                 .replace("\\", "\\\\")));
         return config.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, config::getProperty));

@@ -84,9 +84,29 @@ final class FixedRole implements RoleMode {
     @Override
     public void prepare() throws IOException {
         if (slave == null) {
+            if (promotion != null) {
+                refuseIfReplaced();
+            }
             lead();
         } else {
             replication.snapshots.resume();
+        }
+    }
+
+    /**
+     * Name servers prefer a migrated master. It would hide what another master has stored since: Apache RocketMQ after
+     * the way back, or a slave that was promoted by hand.
+     */
+    private void refuseIfReplaced() throws IOException {
+        String master = directory.master();
+        if (master != null
+                && !master.equals(config.address())
+                && ApacheMaster.isInService(master, replication.context.peers())) {
+            throw new IOException("this broker became the master of "
+                    + config.identity().name()
+                    + " by a migration, but the broker at " + master + " serves the group now. To"
+                    + " follow it, start this broker with an empty directory. If it lacks this broker's messages, stop"
+                    + " it first");
         }
     }
 
