@@ -9,8 +9,11 @@ import io.pharos.store.internal.OfflineStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +33,7 @@ public final class ApacheTimers {
     private static final int SIZE_AT = 36;
 
     private final Path root;
+    private final boolean hasCheckpoint;
     private final long readMillis;
     private final long enqueued;
 
@@ -42,9 +46,9 @@ public final class ApacheTimers {
     ApacheTimers(Path root) throws IOException {
         this.root = root;
         ByteBuffer checkpoint = new ApacheTables(root.resolve("config")).read(CHECKPOINT);
-        boolean isKnown = checkpoint.remaining() >= QUEUE_OFFSET_AT + Long.BYTES;
-        readMillis = isKnown ? checkpoint.getLong(0) : 0;
-        enqueued = isKnown ? checkpoint.getLong(QUEUE_OFFSET_AT) : 0;
+        hasCheckpoint = checkpoint.remaining() >= QUEUE_OFFSET_AT + Long.BYTES;
+        readMillis = hasCheckpoint ? checkpoint.getLong(0) : 0;
+        enqueued = hasCheckpoint ? checkpoint.getLong(QUEUE_OFFSET_AT) : 0;
     }
 
     /** The offset in the timer topic from which messages have not entered the timer log. */
@@ -82,22 +86,66 @@ public final class ApacheTimers {
         }
     }
 
-    /** A forced takeover leaves these timers to Apache RocketMQ. */
-    private static boolean hasPopCheckpoints(MessageStore store) throws IOException {
-        AtomicBoolean found = new AtomicBoolean();
-        replay(store, record -> {
-            String topic = MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC);
-            found.compareAndSet(false, topic != null && topic.startsWith("rmq_sys_"));
-        });
-        return found.get();
+    /** What Apache RocketMQ's files list as pending. */
+    private static final class Pending {
+        final Set<String> unacknowledged = new HashSet<>();
+        boolean hasPops;
+        boolean hasOthers;
+
+        /** An acknowledgement follows its checkpoint. */
+        void add(MessageRecord record) {
+            if (!isPop(record)) {
+                hasOthers = true;
+                return;
+            }
+            hasPops = true;
+            PopRecord pop = PopRecord.decode(record.body());
+            if (PopRecord.isCheckpoint(record)) {
+                pop.delivered().forEach(unacknowledged::add);
+            } else {
+                pop.acknowledged().forEach(unacknowledged::remove);
+            }
+        }
     }
 
-    /** Records that all of Apache RocketMQ's timers are finished, so that it does not deliver them again. */
+    private static boolean isPop(MessageRecord timer) {
+        String topic = MessageProperties.get(timer.properties(), MessageProperties.REAL_TOPIC);
+        return topic != null && topic.startsWith(PopRecord.REVIVE_PREFIX);
+    }
+
+    /** A checkpoint cannot leave out single timers, so those of pop messages get a position after it. */
+    private static void appendPopsAgain(MessageStore store) throws IOException {
+        SortedMap<Long, MessageRecord> pops = new TreeMap<>();
+        replay(store, record -> {
+            if (isPop(record)) {
+                pops.put(record.physicalOffset(), record.copy());
+            }
+        });
+        for (MessageRecord record : pops.values()) {
+            var unused = store.append(record.toMessage(), false);
+        }
+    }
+
+    /**
+     * Records that Apache RocketMQ's timers are finished, so that it does not deliver them again. Only the pop messages
+     * that a forced takeover has left to it stay pending.
+     */
     public static void retire(MessageStore store, long nowMillis) throws IOException {
         Path root = store.settings().root();
         long end = store.maxOffset(TimerFormat.APACHE_TOPIC, 0);
-        if (end == 0 || hasPopCheckpoints(store)) {
+        if (end == 0) {
             return;
+        }
+        // A slave's copy has no checkpoint, and a migration has waited for its pop messages or given them up.
+        if (new ApacheTimers(root).hasCheckpoint) {
+            Pending pending = new Pending();
+            replay(store, pending::add);
+            if (pending.hasPops && !pending.hasOthers) {
+                return;
+            }
+            if (!pending.unacknowledged.isEmpty()) {
+                appendPopsAgain(store);
+            }
         }
         // The deliveries must be durable first.
         store.log().flush();
