@@ -3,6 +3,7 @@ package io.pharos.broker.timer.internal;
 import io.pharos.base.Clock;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.message.internal.TimerFormat;
+import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.ListTimers;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Schedules and recalls timed messages. Thread-safe, and safe to call on an event loop unless a
  * method says otherwise. Refusals are {@link RequestFailed}, thrown or in the result.
  */
-public final class Timers {
+public final class Timers implements MasterService {
     private static final int MAX_RECENT_RECALLS = 10_000;
 
     /** Covers the time in which a drain copies one page of timers. */
@@ -86,6 +87,19 @@ public final class Timers {
         this.settings = settings;
         this.lookups = lookups;
         this.clock = clock;
+    }
+
+    /** The log may have lost the recalls of an earlier mastership. */
+    @Override
+    public void start() {
+        synchronized (recalled) {
+            recalled.clear();
+        }
+    }
+
+    @Override
+    public void stop() {
+        // A slave refuses recalls.
     }
 
     /** Checks a message's timer properties, and returns its due time; 0 if it is due now. */
@@ -144,12 +158,19 @@ public final class Timers {
 
     private CompletionStage<Appended> cancel(Predicate<@Nullable MessageRecord> isNamed, long dueMillis) {
         long slotStart = (dueMillis - 1) / SLOT_MILLIS * SLOT_MILLIS;
+        Map<TimerKey, String> topics = claimAll(isNamed, slotStart + 1, slotStart + SLOT_MILLIS);
+        checkNoHandover(topics.keySet());
+        return removeClaimed(topics);
+    }
+
+    /** Claims the named timers that are due in a range of times, and returns the topics in which they are counted. */
+    private Map<TimerKey, String> claimAll(Predicate<@Nullable MessageRecord> isNamed, long fromMillis, long toMillis) {
         Map<TimerKey, String> topics = new LinkedHashMap<>();
         try {
-            TimerKey next = new TimerKey(slotStart + 1, 0);
-            for (List<TimerTable.Pending> batch = table.list(next, slotStart + SLOT_MILLIS);
+            TimerKey next = new TimerKey(fromMillis, 0);
+            for (List<TimerTable.Pending> batch = table.list(next, toMillis);
                     !batch.isEmpty();
-                    batch = table.list(next, slotStart + SLOT_MILLIS)) {
+                    batch = table.list(next, toMillis)) {
                 for (TimerTable.Pending timer : batch) {
                     if (isNamed.test(timer.record()) && table.claim(timer.key(), isNamed) != null) {
                         topics.put(timer.key(), countedTopic(timer.record()));
@@ -161,8 +182,7 @@ public final class Timers {
             table.release(topics.keySet());
             throw new UncheckedIOException(failure);
         }
-        checkNoHandover(topics.keySet());
-        return removeClaimed(topics);
+        return topics;
     }
 
     /** Call it after claiming, because a drain that starts later does not list a claimed timer. */
@@ -231,18 +251,20 @@ public final class Timers {
         TimerKey key = handle.timerId() < 0
                 ? TimedMessages.apacheKey(handle.timestamp() - 1, handle.topic(), handle.uniqueKey())
                 : new TimerKey(handle.timestamp() - 1, handle.timerId());
-        TimerTable.Pending timer = claim(
-                key,
-                record -> record != null
-                        && TimedMessages.property(record, MessageProperties.REAL_TOPIC)
-                                .equals(handle.topic())
-                        && TimedMessages.property(record, MessageProperties.UNIQUE_KEY)
-                                .equals(handle.uniqueKey()));
-        if (timer == null) {
-            throw refused("the handle names no pending message; it was delivered, recalled or moved by a drain");
+        Predicate<@Nullable MessageRecord> isNamed = record -> record != null
+                && TimedMessages.property(record, MessageProperties.REAL_TOPIC).equals(handle.topic())
+                && TimedMessages.property(record, MessageProperties.UNIQUE_KEY).equals(handle.uniqueKey());
+        TimerTable.Pending timer = claim(key, isNamed);
+        // A timer that 'pharos mirror recover' has sent again has its old time, but another id.
+        Map<TimerKey, String> topics = timer == null
+                ? claimAll(isNamed, key.dueMillis(), key.dueMillis())
+                : Map.of(key, countedTopic(timer.record()));
+        if (topics.isEmpty()) {
+            throw refused("the handle names no pending message; it was delivered, recalled or moved by a drain, or"
+                    + " waits in a lost region for 'pharos mirror recover'");
         }
-        checkNoHandover(List.of(key));
-        return removeClaimed(Map.of(key, countedTopic(timer.record()))).thenApply(appended -> {
+        checkNoHandover(topics.keySet());
+        return removeClaimed(topics).thenApply(appended -> {
             synchronized (recalled) {
                 recalled.add(digest);
                 if (recalled.size() > MAX_RECENT_RECALLS) {

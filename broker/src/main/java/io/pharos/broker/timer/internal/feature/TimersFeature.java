@@ -91,6 +91,7 @@ public final class TimersFeature implements Feature {
     public void contribute(Contributions broker) {
         broker.state(pending);
         broker.sendStage(new TimerStage(timers, storage.store().settings().delays(), metrics, clock));
+        broker.masterService(timers);
         broker.masterService(delivery);
         pending.onAdded(storage.scheduler().add("timers", delivery)::wakeAt);
         RequestTable.Builder table = broker.requests(
