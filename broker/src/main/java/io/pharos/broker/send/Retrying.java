@@ -3,6 +3,7 @@ package io.pharos.broker.send;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.send.internal.RetryCounter;
+import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.broker.topic.Topics;
@@ -14,6 +15,7 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
@@ -121,7 +123,9 @@ public final class Retrying {
         Integer requested = request.maxReconsumeTimes();
         int max = requested == null ? retry.maxTimes() : requested;
         // An orderly consumer sends a message only when it gives up. An operator's copy is meant to be delivered.
-        boolean givenUp = retry.ordered() && !Deduplication.TOOLS_GROUP.equals(request.producerGroup());
+        boolean givenUp = retry.ordered()
+                && !Deduplication.TOOLS_GROUP.equals(request.producerGroup())
+                && !ReadSavedTail.RESEND_GROUP.equals(request.producerGroup());
         return request.reconsumeTimes() <= max && retry.queues() > 0 && !givenUp;
     }
 
@@ -243,7 +247,7 @@ public final class Retrying {
                 record.bornMillis(),
                 record.bornHost(),
                 retries + 1,
-                0,
+                Origin.SEND_BACK.mark(0),
                 MessageProperties.format(properties),
                 record.body());
     }

@@ -9,6 +9,7 @@ import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -18,13 +19,12 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends a copy of a stored message with its body, unique key, tag, keys and user properties. */
 public final class Resender {
     private static final String PRODUCER_GROUP = Deduplication.TOOLS_GROUP;
-
-    /** Unlike the tools' group, it is not exempt from deduplication. */
-    private static final String RECOVERY_GROUP = "PHAROS_RECOVERY";
 
     private static final int ANY_QUEUE = -1;
     private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.COMPRESSION | SysFlag.MULTI_TAGS;
@@ -57,7 +57,7 @@ public final class Resender {
                 ANY_QUEUE,
                 record,
                 delayLevel > 0 ? Map.of(MessageProperties.DELAY, Integer.toString(delayLevel)) : Map.of(),
-                reconsumeTimes);
+                Attempts.unlimited(reconsumeTimes));
     }
 
     /** As {@link #send}, for a copy that the target delivers at a time. */
@@ -69,7 +69,7 @@ public final class Resender {
                 ANY_QUEUE,
                 record,
                 Map.of(MessageProperties.TIMER_DELIVER_MILLIS, Long.toString(dueMillis)),
-                record.reconsumeTimes());
+                Attempts.unlimited(record.reconsumeTimes()));
     }
 
     /**
@@ -79,7 +79,34 @@ public final class Resender {
      */
     public static Copy repeat(
             BrokerClient target, String topic, int queueId, MessageRecord record, Map<String, String> waiting) {
-        return send(target, RECOVERY_GROUP, topic, queueId, record, waiting, record.reconsumeTimes());
+        // The broker creates a group's topics for a send to its retry topic, and chooses among them.
+        boolean isDead = topic.startsWith(Names.DEAD_LETTERS);
+        String group = groupOf(topic);
+        return send(
+                target,
+                ReadSavedTail.RESEND_GROUP,
+                group == null ? topic : Names.RETRY + group,
+                group == null ? queueId : ANY_QUEUE,
+                record,
+                waiting,
+                new Attempts(record.reconsumeTimes(), isDead ? -1 : Integer.MAX_VALUE));
+    }
+
+    /** The consumer group of a retry or dead letter topic; null for another topic. */
+    public static @Nullable String groupOf(String topic) {
+        return Stream.of(Names.RETRY, Names.DEAD_LETTERS)
+                .filter(topic::startsWith)
+                .map(prefix -> topic.substring(prefix.length()).split("\\+", -1)[0])
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A message whose retries exceed the maximum becomes a dead letter. */
+    private record Attempts(int retries, int max) {
+        /** The consumer applies its retry limit when the copy fails; the broker must not apply one now. */
+        static Attempts unlimited(int retries) {
+            return new Attempts(retries, Integer.MAX_VALUE);
+        }
     }
 
     /** Stores a record that consists of its properties. */
@@ -113,14 +140,13 @@ public final class Resender {
             int queueId,
             MessageRecord record,
             Map<String, String> timing,
-            int reconsumeTimes) {
+            Attempts attempts) {
         Map<String, String> properties =
                 MessageProperties.parse(record.properties().replace("\0", ""));
         properties.keySet().removeAll(DROPPED);
         MessageProperties.TIMERS.forEach(properties::remove);
         properties.put(MessageProperties.WAIT, "true");
         properties.putAll(timing);
-        // The consumer applies its retry limit when the copy fails; the broker must not apply one now.
         SendMessage request = new SendMessage(
                 SendMessage.Form.SHORT,
                 producerGroup,
@@ -132,9 +158,9 @@ public final class Resender {
                 record.bornMillis(),
                 record.flag(),
                 MessageProperties.format(properties),
-                reconsumeTimes,
+                attempts.retries,
                 false,
-                Integer.MAX_VALUE,
+                attempts.max,
                 false,
                 record.body());
         Command response = target.call(
@@ -151,12 +177,17 @@ public final class Resender {
 
     /** Where a copy is stored. */
     public record Copy(BrokerClient target, String topic, long physicalOffset, int responseCode) {
-        /** Throws if the copy is not durable, or the broker reported success but made a retry a dead letter. */
-        public void verify() {
+        /** Throws if the copy is not durable. */
+        public void verifyDurable() {
             if (responseCode != ResponseCode.SUCCESS) {
                 throw AdminException.rejected(target + " did not flush or replicate the copy in time (code "
                         + responseCode + "); check its disk and slaves, and run the command again");
             }
+        }
+
+        /** Also throws if the broker reported success but made a retry a dead letter. */
+        public void verify() {
+            verifyDurable();
             if (becameDeadLetter()) {
                 throw AdminException.rejected(target + " stored the copy for " + topic
                         + " as a dead letter; give the group a retry queue or, on Apache RocketMQ, stop its orderly"

@@ -1,7 +1,5 @@
 package io.pharos.admin.internal.mirror;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.message.Resender;
@@ -14,7 +12,6 @@ import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.internal.mirror.DeleteSavedTail;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
-import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
@@ -32,10 +29,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The messages in the saved tails of a group's replicas. Several replicas save the same ones, which count once. */
 public final class TailRecovery {
     private static final String HALF_TOPIC = "RMQ_SYS_TRANS_HALF_TOPIC";
+    private static final String TIMER_TOPIC = "rmq_sys_pharos_timer";
     private static final List<Integer> MESSAGE_REFUSALS = List.of(
             ResponseCode.SYSTEM_ERROR,
             ResponseCode.MESSAGE_ILLEGAL,
@@ -46,6 +45,7 @@ public final class TailRecovery {
 
     private final AdminClient client;
     private final Mirror mirror;
+    private final Set<String> skipped;
 
     /** Two regions may have used one offset, but not in the same millisecond. */
     private record Position(long offset, long storeMillis) {}
@@ -58,6 +58,12 @@ public final class TailRecovery {
     }
 
     public TailRecovery(AdminClient client, Mirror mirror) {
+        this(client, mirror, Set.of());
+    }
+
+    /** Leaves out the messages with the {@code skipped} ids. */
+    public TailRecovery(AdminClient client, Mirror mirror, Set<String> skipped) {
+        this.skipped = skipped;
         this.client = client;
         this.mirror = mirror;
     }
@@ -88,13 +94,13 @@ public final class TailRecovery {
         BrokerClient master = new BrokerClient(client, new BrokerRef("", mirror.name(), address, List.of()));
         Map<String, TopicConfig> topics = master.topics();
         Set<String> missing = new TreeSet<>(listing.topics.keySet());
-        missing.removeAll(topics.keySet());
+        missing.removeIf(topic -> topics.containsKey(topic) || Resender.groupOf(topic) != null);
         if (!missing.isEmpty()) {
             throw AdminException.rejected("the active region lacks the topics " + missing
                     + "; create them, and run the command again. Nothing was sent");
         }
         SortedMap<String, Refused> refused = new TreeMap<>();
-        forEach(record -> send(master, requireNonNull(topics.get(topicOf(record))), record)
+        forEach(record -> send(master, topics.get(topicOf(record)), record)
                 .ifPresent(reason -> refused.merge(topicOf(record), new Refused(1, reason), Refused::and)));
         if (!refused.isEmpty()) {
             long count = refused.values().stream().mapToLong(Refused::messages).sum();
@@ -109,17 +115,14 @@ public final class TailRecovery {
     }
 
     /** Returns why the master refused this message. Throws on a failure that the next message would have too. */
-    private static Optional<String> send(BrokerClient master, TopicConfig topic, MessageRecord record) {
-        Resender.Copy copy = null;
+    private static Optional<String> send(BrokerClient master, @Nullable TopicConfig topic, MessageRecord record) {
         try {
-            copy = Resender.repeat(master, topic.name(), queueOf(record, topic), record, waitOf(record));
-            copy.verify();
+            int queueId = topic == null ? 0 : queueOf(record, topic);
+            Resender.repeat(master, topicOf(record), queueId, record, waitOf(record))
+                    .verifyDurable();
             return Optional.empty();
         } catch (AdminException failure) {
-            boolean concernsMessage = copy == null
-                    ? MESSAGE_REFUSALS.stream().anyMatch(failure::hasCode)
-                    : copy.responseCode() == ResponseCode.SUCCESS && failure.kind() == AdminException.Kind.REJECTED;
-            if (!concernsMessage) {
+            if (MESSAGE_REFUSALS.stream().noneMatch(failure::hasCode)) {
                 throw failure;
             }
             return Optional.of(failure.getMessage());
@@ -134,24 +137,22 @@ public final class TailRecovery {
         return Math.min(queueId, topic.writeQueues() - 1);
     }
 
-    /** The properties that make a copy wait as its original did. */
+    /** The producer's properties that make a message wait. Deduplication compares them, so they stay as they were. */
     private static Map<String, String> waitOf(MessageRecord record) {
         Map<String, String> properties = MessageProperties.parse(record.properties());
-        if (record.topic().equals(HALF_TOPIC)) {
-            properties
-                    .keySet()
-                    .removeIf(name -> !name.equals(MessageProperties.HALF)
-                            && !name.equals(MessageProperties.DELAY)
-                            && !MessageProperties.TIMERS.contains(name));
-            return properties;
-        }
+        boolean isHalf = record.topic().equals(HALF_TOPIC);
+        properties
+                .keySet()
+                .removeIf(name -> !(isHalf && name.equals(MessageProperties.HALF))
+                        && !name.equals(MessageProperties.DELAY)
+                        && !name.equals(MessageProperties.TIMER_DUE)
+                        && !MessageProperties.TIMERS.contains(name));
         String due = properties.get(MessageProperties.TIMER_DUE);
-        if (record.topic().equals(DelayLevels.TOPIC)) {
-            return Map.of(MessageProperties.DELAY, Integer.toString(record.queueId() + 1));
+        if (due != null && record.topic().equals(TIMER_TOPIC)) {
+            // With a due time among the properties, the broker ignores a relative delay.
+            properties.put(MessageProperties.TIMER_DELIVER_MILLIS, due);
         }
-        return StoredMessage.isWaiting(record.topic()) && due != null
-                ? Map.of(MessageProperties.TIMER_DELIVER_MILLIS, due)
-                : Map.of();
+        return properties;
     }
 
     private static String topicOf(MessageRecord record) {
@@ -166,7 +167,24 @@ public final class TailRecovery {
                         status.tails().forEach(tail -> client.call(address, new DeleteSavedTail(tail.name()))));
     }
 
+    /** Throws at the end if no message has one of the skipped ids. */
     private void forEach(Consumer<MessageRecord> visitor) {
+        Set<String> unknown = new TreeSet<>(skipped);
+        forEachSaved(record -> {
+            String id = MessageProperties.get(record.properties(), MessageProperties.UNIQUE_KEY);
+            if (id != null && skipped.contains(id)) {
+                unknown.remove(id);
+            } else {
+                visitor.accept(record);
+            }
+        });
+        if (!unknown.isEmpty()) {
+            throw AdminException.rejected("no saved message has the id " + String.join(", ", unknown)
+                    + "; 'pharos mirror recover " + mirror.name() + "' lists them");
+        }
+    }
+
+    private void forEachSaved(Consumer<MessageRecord> visitor) {
         Set<Position> seen = new HashSet<>();
         mirror.statuses()
                 .forEach((address, status) -> status.tails()

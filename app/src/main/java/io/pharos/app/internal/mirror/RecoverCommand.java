@@ -7,7 +7,9 @@ import io.pharos.app.internal.cli.Table;
 import io.pharos.app.internal.message.MessageText;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,6 +33,13 @@ final class RecoverCommand extends DestructiveCommand {
     @Option(names = "--discard", description = "Deletes the saved messages without sending them. Asks first.")
     private boolean discard;
 
+    @Option(
+            names = "--skip",
+            paramLabel = "ID",
+            split = ",",
+            description = "Leaves out the messages with these ids, such as timed ones whose recall was refused.")
+    private Set<String> skipped = new HashSet<>();
+
     @Option(names = "--limit", paramLabel = "COUNT", description = "How many messages to show. Default: 20.")
     private int limit = 20;
 
@@ -38,6 +47,9 @@ final class RecoverCommand extends DestructiveCommand {
     protected int run() throws IOException {
         if ((resend && discard) || limit < 0) {
             throw usage(limit < 0 ? "--limit must be 0 or more" : "give either --resend or --discard");
+        }
+        if (discard && !skipped.isEmpty()) {
+            throw usage("--discard deletes all saved messages; give --skip with --resend");
         }
         Mirror mirror = MirrorCommand.find(admin(), broker, output()).get(0);
         mirror.statuses().forEach((address, status) -> {
@@ -47,12 +59,12 @@ final class RecoverCommand extends DestructiveCommand {
             }
         });
         mirror.failures().keySet().forEach(address -> warnOfMore(address, "does not respond"));
-        TailRecovery recovery = new TailRecovery(admin(), mirror);
+        TailRecovery recovery = new TailRecovery(admin(), mirror, skipped);
         TailRecovery.Listing listing = recovery.list(resend || discard ? 0 : limit);
         if (!output().isJson()) {
             print(listing);
         }
-        if (listing.messages() > 0 && (resend || discard)) {
+        if ((listing.messages() > 0 || !skipped.isEmpty()) && (resend || discard)) {
             if (resend) {
                 recovery.resend(listing);
             } else {

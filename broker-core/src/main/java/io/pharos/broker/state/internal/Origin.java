@@ -10,7 +10,9 @@ public enum Origin {
     /** A producer's message to a topic with a deduplication window. The source is the window in milliseconds. */
     DEDUP(0x83),
     /** A message of a lite topic that has no other mark. It has no source. */
-    LITE(0x84);
+    LITE(0x84),
+    /** A retry or dead letter that the broker has copied from one of its own messages. It has no source. */
+    SEND_BACK(0x85);
 
     private static final int SOURCE_BITS = 56;
     private static final long SOURCE_MASK = (1L << SOURCE_BITS) - 1;

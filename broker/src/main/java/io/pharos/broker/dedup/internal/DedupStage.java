@@ -8,6 +8,7 @@ import io.pharos.broker.timer.internal.Timers;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.Appended;
@@ -19,10 +20,12 @@ import java.util.concurrent.CompletionStage;
 public final class DedupStage implements SendStage {
     private final Deduplicator deduplicator;
     private final Timers timers;
+    private final RecoveredSends recovered;
 
-    public DedupStage(Deduplicator deduplicator, Timers timers) {
+    public DedupStage(Deduplicator deduplicator, Timers timers, RecoveredSends recovered) {
         this.deduplicator = deduplicator;
         this.timers = timers;
+        this.recovered = recovered;
     }
 
     @Override
@@ -47,7 +50,8 @@ public final class DedupStage implements SendStage {
         if (Timers.isCancellation(messages.get(0))) {
             return next.store(messages);
         }
-        return deduplicator.admit(messages, replies.windowMillis(), send.isTransactional(), verdict -> {
+        RecoveredSends rule = ReadSavedTail.RESEND_GROUP.equals(send.request().producerGroup()) ? recovered : null;
+        return deduplicator.admit(messages, replies.windowMillis(), send.isTransactional(), rule, verdict -> {
             Original first = verdict.original(0);
             if (first == null) {
                 return next.store(verdict.fresh()).thenApply(replies::fresh);
@@ -61,7 +65,7 @@ public final class DedupStage implements SendStage {
 
     /** Appends a batch itself, because the receipts need the position of each new message. */
     private CompletionStage<Reply> storeBatch(List<Message> messages, Send send, DedupReplies replies) {
-        return deduplicator.admit(messages, replies.windowMillis(), false, verdict -> {
+        return deduplicator.admit(messages, replies.windowMillis(), false, null, verdict -> {
             List<Message> fresh = verdict.fresh();
             if (fresh.isEmpty()) {
                 return CompletableFuture.completedFuture(replies.mixed(verdict, null));

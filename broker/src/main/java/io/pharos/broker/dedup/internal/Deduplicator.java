@@ -94,7 +94,12 @@ public final class Deduplicator implements MasterService {
 
     /** The messages of one request, with their ids. */
     private record Send(
-            List<Message> messages, List<@Nullable DedupId> ids, long windowMillis, boolean isHalf, Outcome outcome) {
+            List<Message> messages,
+            List<@Nullable DedupId> ids,
+            long windowMillis,
+            boolean isHalf,
+            @Nullable RecoveredSends recovered,
+            Outcome outcome) {
         String topic() {
             return messages.get(0).topic();
         }
@@ -137,9 +142,15 @@ public final class Deduplicator implements MasterService {
      * Separates the new messages of a request from the duplicates.
      *
      * @param messages of one topic
+     * @param recovered null for the messages of a producer
      * @throws RequestFailed also in the result
      */
-    public CompletionStage<Reply> admit(List<Message> messages, long windowMillis, boolean isHalf, Outcome outcome) {
+    public CompletionStage<Reply> admit(
+            List<Message> messages,
+            long windowMillis,
+            boolean isHalf,
+            @Nullable RecoveredSends recovered,
+            Outcome outcome) {
         List<@Nullable DedupId> named = new ArrayList<>(messages.size());
         for (Message message : messages) {
             DedupId id = DedupId.of(message.topic(), message.properties());
@@ -149,7 +160,7 @@ public final class Deduplicator implements MasterService {
             }
             named.add(id);
         }
-        return attempt(new Send(messages, named, windowMillis, isHalf, outcome));
+        return attempt(new Send(messages, named, windowMillis, isHalf, recovered, outcome));
     }
 
     private long[] hashesOf(Send send) {
@@ -270,7 +281,13 @@ public final class Deduplicator implements MasterService {
             int earlier = id == null || first == null ? i : first.getOrDefault(id, i);
             MessageRecord record = id == null || stored.isEmpty() ? null : stored.get(id);
             if (id != null && record != null && Repeats.isRepeat(id, message, record.toMessage())) {
-                verdict.addRepeat(i, originalOf(id, message, send.isHalf, record));
+                if (send.recovered == null) {
+                    verdict.addRepeat(i, originalOf(id, message, send.isHalf, record));
+                } else if (send.recovered.isDuplicate(message, send.isHalf, record)) {
+                    verdict.addRepeat(i, Original.of(record, store.resultOf(record)));
+                } else {
+                    verdict.addFresh(i, message);
+                }
             } else if (id != null && earlier < i && Repeats.isRepeat(id, message, send.messages.get(earlier))) {
                 verdict.addSame(i, earlier);
             } else {

@@ -88,6 +88,11 @@ final class Repeats {
         Map<String, String> properties = MessageProperties.parse(message.properties());
         properties.keySet().removeAll(IGNORED);
         properties.keySet().removeAll(RECEIVED);
+        // A message that is recovered from a lost region also has the time that its relative delay gave it there.
+        if (properties.containsKey(MessageProperties.TIMER_DELAY_SECONDS)
+                || properties.containsKey(MessageProperties.TIMER_DELAY_MILLIS)) {
+            properties.remove(MessageProperties.TIMER_DELIVER_MILLIS);
+        }
         return properties;
     }
 

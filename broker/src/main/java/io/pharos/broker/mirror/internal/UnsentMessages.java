@@ -8,10 +8,10 @@ import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
-import io.pharos.protocol.route.Names;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 
@@ -21,6 +21,9 @@ import java.util.stream.LongStream;
  */
 final class UnsentMessages {
     private static final String SYSTEM_PREFIX = "rmq_sys_";
+
+    /** A retry that a consumer has sent by itself is not among these: its source may be in another broker group. */
+    private static final List<Origin> COPIES = List.of(Origin.DELAY, Origin.TIMER, Origin.SEND_BACK);
 
     private final long from;
 
@@ -53,7 +56,7 @@ final class UnsentMessages {
     boolean includes(MessageRecord record) {
         String topic = record.topic();
         long mark = record.preparedOffset();
-        if (Origin.DELAY.source(mark) >= 0 || Origin.TIMER.source(mark) >= 0 || (isCommit(record) && mark < from)) {
+        if (COPIES.stream().anyMatch(origin -> origin.source(mark) >= 0) || (isCommit(record) && mark < from)) {
             return false;
         }
         if (topic.equals(TransactionFormat.HALF_TOPIC)
@@ -66,8 +69,6 @@ final class UnsentMessages {
         return destination != null
                 && !removedTimers.contains(record.physicalOffset())
                 && !destination.regionMatches(true, 0, SYSTEM_PREFIX, 0, SYSTEM_PREFIX.length())
-                && !destination.equals(TransactionFormat.DISCARD_TOPIC)
-                && !destination.startsWith(Names.RETRY)
-                && !destination.startsWith(Names.DEAD_LETTERS);
+                && !destination.equals(TransactionFormat.DISCARD_TOPIC);
     }
 }

@@ -10,6 +10,9 @@ import io.pharos.protocol.frame.RequestSpec;
  * none at the file's end; 29 for an unknown file.
  */
 public record ReadSavedTail(String name, long position) implements Request {
+    /** The producer group with which a tool sends saved messages again. Deduplication applies to it. */
+    public static final String RESEND_GROUP = "PHAROS_RECOVERY";
+
     public static final RequestSpec<ReadSavedTail> SPEC = new RequestSpec<>(31_205, "READ_SAVED_TAIL", command -> {
         FieldReader fields = new FieldReader("READ_SAVED_TAIL", command.ext());
         return new ReadSavedTail(fields.text("name"), fields.number("position", 0, Long.MAX_VALUE));

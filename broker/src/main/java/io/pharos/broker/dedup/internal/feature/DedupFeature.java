@@ -8,6 +8,7 @@ import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.dedup.internal.DedupStage;
 import io.pharos.broker.dedup.internal.DedupState;
 import io.pharos.broker.dedup.internal.Deduplicator;
+import io.pharos.broker.dedup.internal.RecoveredSends;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
@@ -56,6 +57,7 @@ public final class DedupFeature implements Feature, MasterService {
     private final TopicMetrics metrics;
     private final DedupState ids;
     private final Deduplicator deduplicator;
+    private final RecoveredSends recovered;
     private final AtomicBoolean isRebuilding = new AtomicBoolean();
     private boolean isStopped;
 
@@ -74,6 +76,7 @@ public final class DedupFeature implements Feature, MasterService {
         metrics = new TopicMetrics(context.config().get(), topics);
         MessageStore store = storage.store();
         ids = new DedupState(store.settings().root().resolve("dedup"), store, this::longestWindow, context.clock());
+        recovered = new RecoveredSends(store, transactions::isOpen);
         deduplicator = new Deduplicator(
                 ids,
                 store,
@@ -103,7 +106,7 @@ public final class DedupFeature implements Feature, MasterService {
         broker.state(ids);
         // A new replica rebuilds its index from its local log.
         storage.store().localTier().keepLocal(this::longestWindow);
-        broker.sendStage(new DedupStage(deduplicator, timers));
+        broker.sendStage(new DedupStage(deduplicator, timers, recovered));
         broker.masterService(this);
         broker.extend(TopicCheck.class, this::requireLevel);
         broker.requests(client(GetDedupWindow.SPEC, Action.PUB)
