@@ -180,7 +180,7 @@ public final class Elector {
 
     public CompletableFuture<GroupState> promote(PromoteRegion request) {
         GroupState group = require(request.brokerName());
-        return groupOf(group.name()).promote(group, request.brokerId());
+        return groupOf(group.name()).promote(group, request);
     }
 
     public CompletableFuture<Void> remove(RemoveReplicas request) {

@@ -10,6 +10,7 @@ import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
+import io.pharos.protocol.internal.mirror.PromoteRegion;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -311,8 +312,9 @@ final class GroupLeader {
     }
 
     /** An operator's promotion of this region. Completes once the group has a master in the next term. */
-    CompletableFuture<GroupState> promote(GroupState group, long id) {
-        GroupState next = new RegionChange(new Election(group, contacts, clock.monotonicNanos())).promote(id);
+    CompletableFuture<GroupState> promote(GroupState group, PromoteRegion request) {
+        GroupState next = new RegionChange(new Election(group, contacts, clock.monotonicNanos()))
+                .promote(request.brokerId(), request.afterTerm());
         if (next == null) {
             return CompletableFuture.completedFuture(group);
         }

@@ -35,16 +35,18 @@ record RegionChange(Election election) {
     /**
      * Takes the next term without the other region's consent; null if this region is already active.
      *
+     * @param afterTerm see {@link io.pharos.protocol.internal.mirror.PromoteRegion}
      * @throws RequestFailed if the replica cannot be elected
      */
     @Nullable
-    GroupState promote(long id) {
+    GroupState promote(long id, long afterTerm) {
         GroupState group = election.group();
         boolean sealed = !group.syncStateSet().isEmpty();
-        if (sealed && foreignTerm() <= term()) {
+        long foreign = Math.max(foreignTerm(), afterTerm);
+        if (sealed && foreign <= term()) {
             return null;
         }
-        long next = Math.max(term(), foreignTerm()) + 1;
+        long next = Math.max(term(), foreign) + 1;
         Member member = sealed ? group.master() : group.member(id);
         String problem;
         if (member == null) {

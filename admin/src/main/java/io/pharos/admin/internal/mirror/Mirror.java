@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.mirror;
 
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Role;
@@ -22,8 +23,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param statuses of those that responded, by address
  * @param failures why the others did not, by address
+ * @param atControllers the group as each responding controller has it; empty if none was asked
  */
-public record Mirror(String name, SortedMap<String, Status> statuses, SortedMap<String, AdminException> failures) {
+public record Mirror(
+        String name,
+        SortedMap<String, Status> statuses,
+        SortedMap<String, AdminException> failures,
+        List<GetSyncStateData.Group> atControllers) {
     /** The active region, by the latest term that any replica knows; null if none knows one. */
     public @Nullable ActiveRegion active() {
         return statuses.values().stream()
@@ -36,6 +42,25 @@ public record Mirror(String name, SortedMap<String, Status> statuses, SortedMap<
     public boolean isActive(String region) {
         ActiveRegion active = active();
         return active != null && active.name().equals(region);
+    }
+
+    /** The latest term at the controllers of the region that is not this one; -1 if none of them responded. */
+    long termOutside(String region) {
+        Set<String> own = in(region).keySet();
+        return atControllers.stream()
+                .filter(group -> group.replicas().stream().noneMatch(replica -> own.contains(replica.address())))
+                .mapToLong(group -> ActiveRegion.termOf(group.masterEpoch()))
+                .max()
+                .orElse(-1);
+    }
+
+    /** Whether the other region was promoted, and only its controllers know that. */
+    public boolean isSuperseded() {
+        ActiveRegion active = active();
+        return active != null
+                && movingTo() == null
+                && !in(active.name()).isEmpty()
+                && termOutside(active.name()) > active.term();
     }
 
     /** The region for which the active one has sealed its log; null if no switch is under way. */

@@ -33,6 +33,7 @@ public final class MirrorSearch {
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final Map<String, Status> statuses = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
+    private final Set<GetSyncStateData.Group> atControllers = ConcurrentHashMap.newKeySet();
 
     private record Failure(String group, AdminException reason) {}
 
@@ -105,6 +106,7 @@ public final class MirrorSearch {
     }
 
     private boolean visit(GetSyncStateData.Group group) {
+        atControllers.add(group);
         return visit(
                 group.name(),
                 group.replicas().stream().map(GetSyncStateData.Replica::address).toList());
@@ -156,12 +158,22 @@ public final class MirrorSearch {
         return List.copyOf(unknown.values());
     }
 
+    private Mirror withoutReplicas(String name) {
+        return new Mirror(
+                name,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                atControllers.stream()
+                        .filter(group -> group.name().equals(name))
+                        .toList());
+    }
+
     private List<Mirror> result() {
         Map<String, Mirror> groups = new TreeMap<>();
-        statuses.forEach((address, status) -> groups.computeIfAbsent(
-                        status.report().group(), name -> new Mirror(name, new TreeMap<>(), new TreeMap<>()))
-                .statuses()
-                .put(address, status));
+        statuses.forEach(
+                (address, status) -> groups.computeIfAbsent(status.report().group(), this::withoutReplicas)
+                        .statuses()
+                        .put(address, status));
         failures.forEach((address, failure) -> Optional.ofNullable(groups.get(failure.group))
                 .ifPresent(group -> group.failures().put(address, failure.reason)));
         return List.copyOf(groups.values());

@@ -1,6 +1,9 @@
 package io.pharos.admin.internal.mirror;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Role;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Status;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param replica the id of the replica that becomes the master
  * @param lastRecord when its last record was stored; null if unknown
  * @param consequences what is or may be lost, a sentence each
+ * @param afterTerm the new term must be later than this one, which the other region has or may have; -1 for none
  */
 public record Promotion(
         String broker,
@@ -27,17 +31,79 @@ public record Promotion(
         long replica,
         String address,
         @Nullable Instant lastRecord,
-        List<String> consequences) {
+        List<String> consequences,
+        long afterTerm) {
+    /** The problem of a group that {@link Mirror#isSuperseded}. */
+    public static final String SUPERSEDED = "the other region was promoted later, and takes over when its brokers"
+            + " return; start them, or take the group back with 'pharos mirror promote'";
+
     private static final Comparator<Status> BY_LOG = Comparator.comparingLong(
                     (Status status) -> status.log().epoch())
             .thenComparingLong(status -> status.log().end());
 
-    /** Chooses the best log of a region. Throws with the remedy if the region must not be promoted. */
-    public static Promotion preview(Mirror mirror, String region) {
-        mirror.requireRegion(region);
-        if (mirror.isActive(region) && !isRebuilt(mirror, region) && mirror.movingTo() == null) {
-            return new Promotion(mirror.name(), region, false, 0, "", null, List.of());
+    /**
+     * The previews of all groups. Throws with the remedy if one must not be promoted.
+     *
+     * @param force whether a region starts a new term if it cannot confirm that it is the active one
+     */
+    public static List<Promotion> previewAll(List<Mirror> groups, String region, boolean force) {
+        groups.forEach(group -> group.requireRegion(region));
+        List<Mirror> unconfirmed =
+                groups.stream().filter(group -> isUnconfirmed(group, region)).toList();
+        for (Mirror group : unconfirmed) {
+            // After a disaster, the groups that this region has served all along must not hold up the others.
+            if (!force && (unconfirmed.size() == groups.size() || !hasHadStandby(group))) {
+                throw refusal(
+                        group,
+                        "region " + region + " considers itself active, but nothing of the other region responds. If"
+                                + " that one was promoted, it takes over when it returns. Give its name servers with"
+                                + " -n, or add --force to start a later term");
+            }
         }
+        return groups.stream()
+                .map(group -> preview(group, region, force && unconfirmed.contains(group)))
+                .toList();
+    }
+
+    /** As {@link #previewAll}, for one group and without force. */
+    public static Promotion preview(Mirror mirror, String region) {
+        return previewAll(List.of(mirror), region, false).get(0);
+    }
+
+    /** Whether the region considers itself active, and the other one may have been promoted without its knowledge. */
+    private static boolean isUnconfirmed(Mirror mirror, String region) {
+        return isSettledIn(mirror, region)
+                && mirror.in(region).size() == mirror.statuses().size()
+                && mirror.termOutside(region) < 0
+                && !wasJustPromoted(mirror);
+    }
+
+    private static boolean isSettledIn(Mirror mirror, String region) {
+        return mirror.isActive(region) && !isRebuilt(mirror, region) && mirror.movingTo() == null;
+    }
+
+    /** A repeated command must not raise the term again, or a later promotion of the other region would lose. */
+    private static boolean wasJustPromoted(Mirror mirror) {
+        long epoch = mirror.master()
+                .map(master -> master.getValue().report().masterEpoch())
+                .orElse(0L);
+        return epoch > 0 && epoch == ActiveRegion.firstEpochOf(ActiveRegion.termOf(epoch)) && !hasHadStandby(mirror);
+    }
+
+    /** Whether a standby has followed the present master. */
+    private static boolean hasHadStandby(Mirror mirror) {
+        return mirror.standbys().stream().anyMatch(standby -> standby.lagBytes() >= 0);
+    }
+
+    private static Promotion preview(Mirror mirror, String region, boolean isForced) {
+        boolean isSettled = isSettledIn(mirror, region);
+        if (isSettled && !isForced && !mirror.isSuperseded()) {
+            List<String> doubt = List.of(
+                    "Nothing of the other region responds. If it was promoted meanwhile, repeat this with --force.");
+            return new Promotion(
+                    mirror.name(), region, false, 0, "", null, isUnconfirmed(mirror, region) ? doubt : List.of(), -1);
+        }
+        long afterTerm = isForced ? requireNonNull(mirror.active()).term() + 1 : mirror.termOutside(region);
         mirror.master()
                 .filter(master -> !master.getValue().report().region().equals(region)
                         && master.getValue().problem().isEmpty())
@@ -56,11 +122,13 @@ public record Promotion(
         Status chosen = best.getValue();
         long millis = chosen.log().lastRecordMillis();
         Instant lastRecord = millis < 0 ? null : Instant.ofEpochMilli(millis);
+        String givenUp = isSettled ? "Any promotion of the other region" : "The switch to region " + mirror.movingTo();
         List<String> consequences = mirror.isActive(region)
-                ? List.of("The switch to region " + mirror.movingTo()
-                        + " is given up. If that region has accepted messages," + " it saves them when it returns.")
+                ? List.of(
+                        givenUp + " is given up. If that region has accepted messages, it saves them when it returns.")
                 : losses(mirror, chosen, lastRecord);
-        return new Promotion(mirror.name(), region, true, chosen.id(), best.getKey(), lastRecord, consequences);
+        return new Promotion(
+                mirror.name(), region, true, chosen.id(), best.getKey(), lastRecord, consequences, afterTerm);
     }
 
     /** Whether the active region has come back without its data. */

@@ -5,6 +5,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Status;
 import io.pharos.protocol.internal.mirror.PromoteRegion;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
@@ -35,6 +36,9 @@ public final class RegionChanges {
             requireAdmitted(mirror);
         }
         mirror.requireRegion(target);
+        if (mirror.isSuperseded()) {
+            throw refusal(mirror, Promotion.SUPERSEDED);
+        }
         String moving = mirror.movingTo();
         if (moving != null && !moving.equals(target)) {
             throw refusal(
@@ -98,28 +102,34 @@ public final class RegionChanges {
         if (!mirror.isActive(target) && mirror.movingTo() == null) {
             client.call(mirror.master().orElseThrow().getKey(), new SwitchRegion(target, false));
         }
-        return awaitMaster(mirror, target, !mirror.isActive(target));
+        return awaitMaster(mirror, target, -1, !mirror.isActive(target));
     }
 
     /** Carries out a promotion that the operator has confirmed. */
     public Result promote(Mirror mirror, Promotion promotion) throws InterruptedException {
         if (promotion.needed()) {
-            client.call(leaderIn(mirror, promotion.region()), new PromoteRegion(mirror.name(), promotion.replica()));
+            client.call(
+                    leaderIn(mirror, promotion.region()),
+                    new PromoteRegion(mirror.name(), promotion.replica(), promotion.afterTerm()));
         }
-        return awaitMaster(mirror, promotion.region(), promotion.needed());
+        return awaitMaster(mirror, promotion.region(), promotion.afterTerm(), promotion.needed());
     }
 
-    private Result awaitMaster(Mirror mirror, String region, boolean changed) throws InterruptedException {
+    private Result awaitMaster(Mirror mirror, String region, long afterTerm, boolean changed)
+            throws InterruptedException {
         long start = client.clock().monotonicNanos();
         while (true) {
             Map<String, Status> now = client.gather(
                             mirror.in(region).keySet(), address -> MirrorSearch.read(client, address))
                     .value();
-            Map.Entry<String, Status> master = new Mirror(mirror.name(), new TreeMap<>(now), new TreeMap<>())
+            Map.Entry<String, Status> master = new Mirror(mirror.name(), new TreeMap<>(now), new TreeMap<>(), List.of())
                     .master()
                     .orElse(null);
             String problem =
                     master == null ? "it has no master" : master.getValue().problem();
+            if (master != null && ActiveRegion.termOf(master.getValue().report().masterEpoch()) <= afterTerm) {
+                problem = "its master is still in the old term; check that the controllers are of this release";
+            }
             if (master != null && problem.isEmpty()) {
                 return new Result(
                         mirror.name(),

@@ -94,15 +94,18 @@ final class RegionCommands {
         @Parameters(index = "0", paramLabel = "REGION", description = "The mirrorRegion that has survived.")
         private String region = "";
 
+        @Option(
+                names = "--force",
+                description = "Overrides a promotion that the other region may have had while this one was down.")
+        private boolean force;
+
         @Mixin
         private Selection selection = new Selection();
 
         @Override
         protected int run() throws IOException {
             List<Mirror> groups = MirrorCommand.find(admin(), selection.broker, output());
-            List<Promotion> previews = groups.stream()
-                    .map(group -> Promotion.preview(group, region))
-                    .toList();
+            List<Promotion> previews = Promotion.previewAll(groups, region, force);
             previews.forEach(this::show);
             previews.stream()
                     .filter(Promotion::needed)

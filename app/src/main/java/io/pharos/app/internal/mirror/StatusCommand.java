@@ -3,6 +3,7 @@ package io.pharos.app.internal.mirror;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.MirrorSummary;
+import io.pharos.admin.internal.mirror.Promotion;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
@@ -28,9 +29,11 @@ final class StatusCommand extends ClientCommand {
         if (all.value().isEmpty()) {
             MirrorCommand.warn(all, output());
         }
-        List<MirrorSummary> groups = MirrorCommand.select(all.value(), broker).stream()
-                .map(MirrorSummary::of)
-                .toList();
+        List<Mirror> selected = MirrorCommand.select(all.value(), broker);
+        selected.stream()
+                .filter(Mirror::isSuperseded)
+                .forEach(group -> output().notice("warning: for " + group.name() + ", " + Promotion.SUPERSEDED));
+        List<MirrorSummary> groups = selected.stream().map(MirrorSummary::of).toList();
         return output().report("mirrors", new Partial<>(groups, all.failures()), this::print);
     }
 
