@@ -30,11 +30,11 @@ public final class OutsideProject implements AutoCloseable {
             "junit",
             "spring-boot-starter",
             "spring-boot-test");
-    private static final Path REPOSITORY =
+    public static final Path REPOSITORY =
             Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
 
     public final Path directory;
-    private final String version = "0.0.0-" + UUID.randomUUID();
+    public final String version = "0.0.0-" + UUID.randomUUID();
     private final List<Path> installed = new ArrayList<>();
 
     public OutsideProject(String example, Path directory) throws IOException {
