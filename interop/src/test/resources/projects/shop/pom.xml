@@ -1,0 +1,45 @@
+<!-- A template: WebServiceAndWorkerTest makes a module of it for each Boot release and application. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>RELEASE</version>
+    <relativePath/>
+  </parent>
+  <groupId>com.example</groupId>
+  <artifactId>APPLICATION-RELEASE</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-spring-boot-starter</artifactId>
+      <version>${revision}</version>
+    </dependency>
+    <!-- STARTERS -->
+  </dependencies>
+  <build>
+    <finalName>application</finalName>
+    <sourceDirectory>../src/java</sourceDirectory>
+    <resources>
+      <resource>
+        <directory>../src/resources</directory>
+      </resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <includes>
+            <include>shop/Order.java</include>
+            <include>shop/APPLICATION.java</include>
+          </includes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+</project>
