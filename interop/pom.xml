@@ -82,6 +82,13 @@
       <version>5.3.31</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only to compile a sample of the manual. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <version>5.3.31</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-auth</artifactId>
