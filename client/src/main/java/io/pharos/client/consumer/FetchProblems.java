@@ -5,6 +5,7 @@ import io.pharos.client.error.CorruptMessageException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Route;
+import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.ResponseCode;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ final class FetchProblems {
     private static final Set<Integer> TEMPORARY = Set.of(
             ResponseCode.SYSTEM_BUSY,
             FLOW_CONTROL,
+            PopCodes.POLLING_FULL,
             ResponseCode.SLAVE_NOT_AVAILABLE,
             ResponseCode.SERVICE_NOT_AVAILABLE,
             ResponseCode.TOPIC_NOT_EXIST,

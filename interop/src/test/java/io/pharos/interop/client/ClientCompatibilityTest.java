@@ -146,7 +146,9 @@ class ClientCompatibilityTest {
 
         if (kind == Broker.Kind.OLD_STOCK) {
             assertThatThrownBy(receive::call).as("4.9.7 has no pop").isInstanceOf(BrokerException.class);
+            assertThatThrownBy(consumer::checkFetching).isInstanceOf(BrokerException.class);
         } else {
+            consumer.checkFetching();
             assertThat(await().until(receive, messages -> !messages.isEmpty()))
                     .map(popped -> popped.message().text())
                     .containsExactly("later");
@@ -313,7 +315,7 @@ class ClientCompatibilityTest {
     @Test
     void membersWithDifferentTopicsBothLogIt() {
         try (LogLines log = new LogLines("io.pharos.client.consumer.MixedSubscriptions")) {
-            client.consumer("shared").subscribe(topic("Invoices", 2)).listen(message -> {});
+            client.consumer("shared").subscribe(topic("Invoices", 2)).listen(message -> {}).checkFetching();
             client.consumer("shared").subscribe(topic("Parcels", 2)).listen(message -> {});
 
             await().untilAsserted(() -> assertThat(log.of("subscriptions differ in the group"))
