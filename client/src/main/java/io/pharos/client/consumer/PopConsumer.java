@@ -26,6 +26,7 @@ import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.remoting.RequestTable;
@@ -79,6 +80,9 @@ public final class PopConsumer implements AutoCloseable {
 
     /** Why the last pop from a source failed. */
     private final Map<MessageQueue, PharosException> popFailures = new ConcurrentHashMap<>();
+
+    /** Set when a broker has returned a packed batch. Further pops would only move the group past more of them. */
+    private volatile @Nullable String packedTopic;
 
     /** By broker group, when a route that listed it was last replaced. */
     private final Map<String, Long> lastListedNanos = new ConcurrentHashMap<>();
@@ -177,6 +181,7 @@ public final class PopConsumer implements AutoCloseable {
      */
     public void checkFetching() {
         checkOpen();
+        requireNoPackedBatch();
         routes.forEach(FetchProblems::requireReadable);
         List<CompletableFuture<?>> probes = new ArrayList<>();
         for (MessageQueue source : sources()) {
@@ -211,6 +216,7 @@ public final class PopConsumer implements AutoCloseable {
         while (true) {
             CompletableFuture<Void> changed = routeChanged;
             checkOpen();
+            requireNoPackedBatch();
             List<MessageQueue> sources = sources();
             List<PharosException> failures = new ArrayList<>();
             for (MessageQueue source : sources) {
@@ -344,6 +350,10 @@ public final class PopConsumer implements AutoCloseable {
         String topic = context.namespace().unwrap(source.topic());
         List<PoppedMessage> messages = new ArrayList<>();
         for (MessageRecord record : Records.of(response.body())) {
+            if (InnerBatch.isBatch(record.sysFlag())) {
+                packedTopic = topic;
+                requireNoPackedBatch();
+            }
             MessageQueue queue = new MessageQueue(topic, source.brokerName(), record.queueId());
             PoppedMessage popped = new PoppedMessage(
                     new PulledMessage(record, topic, queue, 0),
@@ -363,6 +373,14 @@ public final class PopConsumer implements AutoCloseable {
         observer.received(
                 settings.group(), messages.stream().map(PoppedMessage::message).toList());
         return messages;
+    }
+
+    private void requireNoPackedBatch() {
+        String topic = packedTopic;
+        if (topic != null) {
+            throw new InvalidArgumentException("topic [" + topic + "] is a batch topic of Apache RocketMQ, which pops"
+                    + " only whole batches; consume it without pop, after resetting the group's offsets");
+        }
     }
 
     private PopLiteMessage litePop(String clientId, MessageQueue source, int maxMessages, long invisibleMillis) {

@@ -278,7 +278,7 @@ class ClientCompatibilityTest {
     }
 
     @Test
-    void failedMembersOfABatchAreRetriedAloneAndTheOffsetMovesOn() {
+    void failedMembersOfABatchAreRetriedAloneAndTheOffsetMovesOn() throws Exception {
         if (kind == Broker.Kind.OLD_STOCK) {
             return; // 4.9 has no batch topics.
         }
@@ -310,12 +310,25 @@ class ClientCompatibilityTest {
         await().untilAsserted(() -> assertThat(admin.run(nameServer, "consumerProgress", "-g", "batched")
                         .out())
                 .containsPattern("Batched +a +0 +20 +20 "));
+
+        PopConsumer popping =
+                client.consumer("batched-pop").subscribe("Batched").startPopping();
+        Callable<List<PoppedMessage>> receive = () -> popping.receive(1, Duration.ofMinutes(1), Duration.ofMinutes(1));
+        if (kind == Broker.Kind.PHAROS) {
+            assertThat(receive.call()).map(popped -> popped.message().text()).containsExactly("0");
+        } else {
+            assertThatThrownBy(receive::call).hasMessageContaining("pops only whole batches");
+            assertThatThrownBy(popping::checkFetching).hasMessageContaining("pops only whole batches");
+        }
     }
 
     @Test
     void membersWithDifferentTopicsBothLogIt() {
         try (LogLines log = new LogLines("io.pharos.client.consumer.MixedSubscriptions")) {
-            client.consumer("shared").subscribe(topic("Invoices", 2)).listen(message -> {}).checkFetching();
+            client.consumer("shared")
+                    .subscribe(topic("Invoices", 2))
+                    .listen(message -> {})
+                    .checkFetching();
             client.consumer("shared").subscribe(topic("Parcels", 2)).listen(message -> {});
 
             await().untilAsserted(() -> assertThat(log.of("subscriptions differ in the group"))
