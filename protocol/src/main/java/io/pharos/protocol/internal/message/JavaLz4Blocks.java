@@ -5,7 +5,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 
 /**
  * LZ4 blocks without a library. A block is a list of sequences. Each has a token with two lengths of four bits, literal
@@ -14,6 +13,7 @@ import java.util.Arrays;
  */
 final class JavaLz4Blocks implements Lz4Blocks {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int MIN_MATCH = 4;
     private static final int MAX_DISTANCE = 0xFFFF;
     private static final int LONG_LENGTH = 15;
@@ -53,9 +53,7 @@ final class JavaLz4Blocks implements Lz4Blocks {
                 next--;
                 match--;
             }
-            int longest = end - LAST_LITERALS - next;
-            int equal = Arrays.mismatch(in, match, match + longest, in, next, next + longest);
-            int matched = equal < 0 ? longest : equal;
+            int matched = equalBytes(in, match, next, end - LAST_LITERALS - next);
             written = putLiterals(in, literals, next - literals, matched - MIN_MATCH, out, written);
             out[written++] = (byte) (next - match);
             out[written++] = (byte) ((next - match) >>> Byte.SIZE);
@@ -64,6 +62,20 @@ final class JavaLz4Blocks implements Lz4Blocks {
             literals = next;
         }
         return putLiterals(in, literals, end - literals, 0, out, written) - target.arrayOffset() - targetAt;
+    }
+
+    private static int equalBytes(byte[] in, int first, int second, int max) {
+        int count = 0;
+        for (; count <= max - Long.BYTES; count += Long.BYTES) {
+            long difference = (long) LONGS.get(in, first + count) ^ (long) LONGS.get(in, second + count);
+            if (difference != 0) {
+                return count + Long.numberOfTrailingZeros(difference) / Byte.SIZE;
+            }
+        }
+        while (count < max && in[first + count] == in[second + count]) {
+            count++;
+        }
+        return count;
     }
 
     /** Writes the token too. Returns the next position. */
@@ -99,7 +111,11 @@ final class JavaLz4Blocks implements Lz4Blocks {
             int literals = length(token >>> 4, in, next, end);
             next += longLengthBytes(literals);
             require(literals <= end - next && literals <= limit - written);
-            System.arraycopy(in, next, out, written, literals);
+            if (literals <= Long.BYTES && end - next >= Long.BYTES && limit - written >= Long.BYTES) {
+                LONGS.set(out, written, (long) LONGS.get(in, next));
+            } else {
+                System.arraycopy(in, next, out, written, literals);
+            }
             next += literals;
             written += literals;
             if (next == end) {
@@ -110,13 +126,26 @@ final class JavaLz4Blocks implements Lz4Blocks {
             int matched = length(token & LONG_LENGTH, in, next + Short.BYTES, end);
             next += Short.BYTES + longLengthBytes(matched);
             require(distance > 0 && distance <= written - start && matched <= limit - written - MIN_MATCH);
-            // A match may overlap its copy, and then repeats. Each step doubles what can be copied.
-            int match = written - distance;
-            for (int copyEnd = written + matched + MIN_MATCH; written < copyEnd; ) {
-                int count = Math.min(written - match, copyEnd - written);
-                System.arraycopy(out, match, out, written, count);
-                written += count;
-            }
+            copyMatch(out, written - distance, written, matched + MIN_MATCH, limit);
+            written += matched + MIN_MATCH;
+        }
+    }
+
+    /** A match may overlap its copy, and then repeats. This may overwrite the bytes after the copy, up to the limit. */
+    private static void copyMatch(byte[] out, int from, int to, int length, int limit) {
+        if (to - from >= Long.BYTES && length <= limit - to - Long.BYTES) {
+            // Most matches are too short for arraycopy to pay off.
+            int copied = 0;
+            do {
+                LONGS.set(out, to + copied, (long) LONGS.get(out, from + copied));
+                copied += Long.BYTES;
+            } while (copied < length);
+            return;
+        }
+        for (int at = to; at < to + length; ) {
+            int count = Math.min(at - from, to + length - at);
+            System.arraycopy(out, from, out, at, count);
+            at += count;
         }
     }
 
