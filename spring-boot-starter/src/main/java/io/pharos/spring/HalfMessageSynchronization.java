@@ -46,7 +46,9 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
     /** Also follows a commit, if another synchronization has thrown before {@link #afterCommit}. */
     @Override
     public void afterCompletion(int status) {
-        if (!ended && (undone || status != STATUS_UNKNOWN)) {
+        if (!undone && status == STATUS_UNKNOWN) {
+            transaction.close();
+        } else if (!ended) {
             end(!undone && status == STATUS_COMMITTED);
         }
     }

@@ -79,9 +79,9 @@ public class PharosTemplate {
         if (!TransactionSynchronizationManager.isActualTransactionActive()
                 || !TransactionSynchronizationManager.isSynchronizationActive()) {
             throw new IllegalStateException("no Spring transaction is active; call sendInTransaction in a"
-                    + " @Transactional method, or use producer().prepare(message)");
+                    + " @Transactional method, or use producer().begin(message)");
         }
-        Transaction transaction = producer.prepare(message);
+        Transaction transaction = producer.begin(message);
         TransactionSynchronizationManager.registerSynchronization(new HalfMessageSynchronization(transaction));
         return transaction.receipt();
     }

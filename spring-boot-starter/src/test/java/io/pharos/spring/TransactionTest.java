@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
+import io.pharos.client.producer.Transaction;
 import io.pharos.client.producer.TransactionChecker;
 import java.time.Duration;
 import java.util.List;
@@ -124,18 +125,36 @@ class TransactionTest extends StarterFixture {
     }
 
     @Test
-    void ownCheckerCannotRollBackATransactionThatIsStillRunning() {
+    void ownCheckerDecidesNoTransactionThatIsStillRunning() {
         checkout.run(context -> {
             Checkout checker = context.getBean(Checkout.class);
+            Transaction prepared = checker.template.producer().prepare(Message.of(topic, "slower"));
             transactions.executeWithoutResult(status -> {
-                // One thread checks both, so the first check has been answered when the second begins.
-                for (String body : List.of("slow", "slower")) {
-                    checker.template.sendInTransaction(Message.of(topic, body));
-                    awaitCheck(checker, body);
+                checker.template.sendInTransaction(Message.of(topic, "slow"));
+                // One thread runs the checks, oldest first. A round of them has ended when the next one begins.
+                for (String witness : List.of("first round", "second round")) {
+                    checker.template.producer().prepare(Message.of(topic, witness));
+                    awaitCheck(checker, witness);
                 }
             });
+            prepared.commit();
 
+            assertThat(checker.checked).contains("slower").doesNotContain("slow");
             assertThat(read(topic, 2)).map(ReceivedMessage::text).containsExactly("slow", "slower");
+        });
+    }
+
+    @Test
+    void transactionInDoubtIsCheckedWithoutARestart() {
+        database.losesCommitResponse = true;
+        checkout.run(context -> {
+            Checkout checker = context.getBean(Checkout.class);
+            assertThatThrownBy(() -> transactions.executeWithoutResult(
+                            status -> checker.template.sendInTransaction(Message.of(topic, "in doubt"))))
+                    .hasMessage("connection lost");
+
+            awaitCheck(checker, "in doubt");
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("in doubt");
         });
     }
 

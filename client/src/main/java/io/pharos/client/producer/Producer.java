@@ -141,13 +141,25 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Stores a half message, and waits for the broker. Run the local transaction next, then commit or roll back.
-     * Until then, for up to 5 minutes, this producer answers a check with {@code UNKNOWN} instead of {@code ROLLBACK}.
+     * Stores a half message, and waits for the broker. Run the local transaction next, then commit or roll back. Until the
+     * transaction is ended or closed, this producer answers its checks with {@code UNKNOWN}, so always close it.
      *
      * @throws PharosException as {@link #send}
      * @throws IllegalStateException if the producer has no {@link ProducerBuilder#transactionChecker}
      */
+    public Transaction begin(Message message) {
+        return open(message, true);
+    }
+
+    /**
+     * As {@link #begin}, for a transaction that may be left to the checker without being closed. A {@code COMMIT} of this
+     * producer's checker counts at once, and a {@code ROLLBACK} only after 5 minutes.
+     */
     public Transaction prepare(Message message) {
+        return open(message, false);
+    }
+
+    private Transaction open(Message message, boolean holdsChecks) {
         if (checks == null) {
             throw new IllegalStateException("transactions need a checker; set ProducerBuilder.transactionChecker");
         }
@@ -155,6 +167,9 @@ public final class Producer implements AutoCloseable {
                 !MessageEncoder.isDelayed(message), "a transactional message cannot be delayed; remove the delay");
         track(message.topic());
         PendingSend send = enqueue(message, true, true);
+        if (holdsChecks) {
+            checks.hold(send.id());
+        }
         Runnable onEnd = () -> checks.ended(send.id());
         SendReceipt receipt;
         try {

@@ -94,7 +94,7 @@ public final class ProducerBuilder {
     }
 
     /**
-     * Allows {@link Producer#prepare}. The producer needs a {@link #group} that only this application uses.
+     * Allows {@link Producer#begin}. The producer needs a {@link #group} that only this application uses.
      *
      * @param topics the producer registers at their brokers at its start, so that it receives checks after a restart
      */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A stored message that consumers receive only after a commit. If neither method succeeds, the broker asks the group's
  * {@link TransactionChecker}. Thread-safe.
  */
-public final class Transaction {
+public final class Transaction implements AutoCloseable {
     private final SendReceipt receipt;
     private final Runnable onEnd;
     private final Function<Boolean, CompletableFuture<?>> end;
@@ -49,6 +49,12 @@ public final class Transaction {
     /** Drops the message. Fails like {@link #commit}. */
     public void rollback() {
         end(false);
+    }
+
+    /** Leaves the outcome to the checker, unless the transaction has ended. It sends nothing, and never fails. */
+    @Override
+    public void close() {
+        onEnd.run();
     }
 
     private void end(boolean commit) {

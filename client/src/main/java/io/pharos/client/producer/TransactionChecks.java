@@ -19,6 +19,7 @@ import io.pharos.remoting.RequestTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +41,9 @@ final class TransactionChecks {
 
     /** When this producer began each transaction that the application has not ended, by id. */
     private final Map<String, Long> openedNanos = new ConcurrentHashMap<>();
+
+    /** The transactions that the application has promised to end, so that they are never abandoned. */
+    private final Set<String> held = ConcurrentHashMap.newKeySet();
 
     private final ClientContext context;
     private final Observer observer;
@@ -77,8 +81,13 @@ final class TransactionChecks {
         openedNanos.put(id, context.clock().monotonicNanos());
     }
 
+    void hold(String id) {
+        held.add(id);
+    }
+
     /** The local transaction has ended, or will never begin. */
     void ended(String id) {
+        held.remove(id);
         openedNanos.remove(id);
     }
 
@@ -89,6 +98,9 @@ final class TransactionChecks {
 
     /** A checker cannot tell a local transaction that is still running from one that has failed. */
     private TransactionChecker.Outcome outcomeOf(ReceivedMessage message) {
+        if (held.contains(message.messageId())) {
+            return TransactionChecker.Outcome.UNKNOWN;
+        }
         // Read first: the local transaction may commit after the checker has looked for it.
         boolean isOpen = openedNanos.containsKey(message.messageId());
         TransactionChecker.Outcome outcome =
