@@ -3,6 +3,7 @@ package io.pharos.broker.retention.internal;
 import static java.util.Objects.requireNonNull;
 
 import io.pharos.base.Clock;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateWriter;
@@ -20,8 +21,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -49,6 +52,11 @@ public final class Expirer implements MasterService {
     private final BooleanSupplier isClockConfirmed;
 
     private final LogLimiter logLimiter;
+    private final BackgroundJob job = new BackgroundJob("retention of topics");
+
+    /** Those whose last check has failed. */
+    private final Set<String> failedTopics = new HashSet<>();
+
     private final Map<String, Check> checks = new HashMap<>();
     private final List<RetentionTable.Expiry> pending = new ArrayList<>();
     private int pendingBytes;
@@ -114,13 +122,27 @@ public final class Expirer implements MasterService {
     public void run() {
         if (!isMaster || !isClockConfirmed.getAsBoolean()) {
             checks.clear();
+            failedTopics.clear();
+            job.succeeded();
             return;
         }
         checks.keySet().retainAll(table.topics());
         Map<String, Cutoff> cutoffs = due(store.expiry().cutoff(0).millis());
-        if (cutoffs.isEmpty()) {
-            return;
+        if (!cutoffs.isEmpty()) {
+            expire(cutoffs);
         }
+        failedTopics.retainAll(checks.keySet());
+        if (failedTopics.isEmpty()) {
+            job.succeeded();
+        }
+    }
+
+    public BackgroundJob job() {
+        return job;
+    }
+
+    private void expire(Map<String, Cutoff> cutoffs) {
+        failedTopics.removeAll(cutoffs.keySet());
         Map<QueueName, Long> leased = leases.lowestVisibleAfter(cutoffs.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, topic -> topic.getValue().millis())));
@@ -128,6 +150,8 @@ public final class Expirer implements MasterService {
             try {
                 expire(topic, requireNonNull(checks.get(topic)).version, cutoff, leased);
             } catch (IOException | UncheckedIOException failure) {
+                failedTopics.add(topic);
+                job.failed(failure);
                 warn(topic, failure.toString());
             }
         });

@@ -1,6 +1,7 @@
 package io.pharos.broker.timer.internal;
 
 import io.pharos.base.FileOps;
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.StateComponent;
@@ -54,6 +55,8 @@ final class TimerQueue implements Closeable {
     /** Buffers that may pile up while runs cannot be written. */
     private static final int MAX_BUFFERS = 3;
 
+    private final BackgroundJob writing = new BackgroundJob("writing timer files");
+    private final BackgroundJob merges = new BackgroundJob("merging timer files");
     private final Path directory;
     private final long bufferBytes;
     private final Executor background;
@@ -117,7 +120,9 @@ final class TimerQueue implements Closeable {
             if (buffer.bytes() >= bufferBytes) {
                 spill();
             }
+            writing.succeeded();
         } catch (IOException failure) {
+            writing.failed(failure);
             if (logLimiter.allows()) {
                 LOG.error(
                         "timer files cannot be used; check the disk directory=[{}] reason=[{}]",
@@ -125,6 +130,10 @@ final class TimerQueue implements Closeable {
                         failure.toString());
             }
         }
+    }
+
+    List<BackgroundJob> jobs() {
+        return List.of(writing, merges);
     }
 
     private void dropCancelled() throws IOException {
@@ -245,10 +254,12 @@ final class TimerQueue implements Closeable {
                 written.flush();
             }
             finishMerge(file, layout, started);
-        } catch (IOException | RuntimeException failure) {
+            merges.succeeded();
+        } catch (IOException | RuntimeException | Error failure) {
             synchronized (this) {
                 if (generation.get() == started) {
                     merging = Set.of();
+                    merges.failed(failure);
                     LOG.warn(
                             "merging timer files failed, retrying directory=[{}] reason=[{}]",
                             directory,

@@ -1,5 +1,6 @@
 package io.pharos.broker.timer.internal;
 
+import io.pharos.base.internal.BackgroundJob;
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Encoder;
@@ -413,5 +414,9 @@ public final class TimerTable implements StateComponent, Closeable {
     @Override
     public void close() throws IOException {
         queue.close();
+    }
+
+    public List<BackgroundJob> jobs() {
+        return queue.jobs();
     }
 }

@@ -98,6 +98,7 @@ public final class RetentionFeature implements Feature {
         broker.state(table);
         broker.onConfigure(this::holdClockJumps);
         broker.masterService(expirer);
+        broker.job(expirer.job());
         broker.extend(
                 TopicCheck.class, new RetentionChanges(table, storage.state().changesOf(table), memory));
         broker.onStart(this::start);

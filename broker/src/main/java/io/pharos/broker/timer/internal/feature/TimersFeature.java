@@ -90,6 +90,7 @@ public final class TimersFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(pending);
+        pending.jobs().forEach(broker::job);
         broker.sendStage(new TimerStage(timers, storage.store().settings().delays(), metrics, clock));
         broker.masterService(timers);
         broker.masterService(delivery);
