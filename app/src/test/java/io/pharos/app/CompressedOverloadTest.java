@@ -9,6 +9,7 @@ import io.pharos.base.EventLoop;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
@@ -164,20 +165,34 @@ class CompressedOverloadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SimpleCQ", "BatchCQ"})
-    void consumersThatStopReadingHarmNoOtherClient(String type) throws IOException {
-        String topic = create("stalled", type, "off");
+    @CsvSource({"SimpleCQ, pulls", "BatchCQ, pulls", "BatchCQ, pops"})
+    void consumersThatStopReadingHarmNoOtherClient(String type, String kind) throws IOException {
+        String topic = create(kind, type, "off");
         for (int consumer = 0; consumer < 24; consumer++) {
             Socket socket = connect(port);
             for (int queueId = 0; queueId < QUEUES; queueId++) {
-                PullMessage pull = pull(topic, queueId, 0, PullMessage.SUSPEND);
+                Request pull = kind.equals("pulls")
+                        ? pull(topic, queueId, 0, PullMessage.SUSPEND)
+                        : new PopMessage(
+                                "g" + consumer,
+                                topic,
+                                queueId,
+                                32,
+                                600_000,
+                                60_000,
+                                Clock.system().wallMillis(),
+                                true,
+                                null,
+                                null,
+                                false,
+                                null);
                 socket.getOutputStream()
                         .write(FrameCodec.encode(
                                 Command.request(pull.spec().code(), queueId, pull.toExt(), Command.NO_BODY),
                                 SerializeType.JSON));
             }
         }
-        await().until(() -> metric("pharos_held_pulls") >= 24 * QUEUES);
+        await().until(() -> metric("pharos_memory_used_bytes", "waiting_" + kind) >= 24 * QUEUES * 500);
 
         for (int queueId = 0; queueId < QUEUES; queueId++) {
             ok(batch(topic, queueId, 3, MIB));

@@ -37,6 +37,9 @@ public final class SimulatedCluster implements Routes, Rpc {
     /** Sees each request, and may respond. A request without a response times out. */
     public Consumer<Call> brokers = call -> {};
 
+    /** As it was sent. A {@link Call} has an {@link UrgentSend} as a plain one. */
+    public Request lastRequest;
+
     private final Map<String, Consumer<Route>> watchers = new HashMap<>();
     private final Map<String, Route> routes = new HashMap<>();
 
@@ -128,6 +131,7 @@ public final class SimulatedCluster implements Routes, Rpc {
         Call call = new Call(
                 address, request instanceof UrgentSend urgent ? urgent.send() : request, new CompletableFuture<>());
         calls.add(call);
+        lastRequest = request;
         scheduler.schedule(timeout, () -> call.response().completeExceptionally(new TimeoutException("no response")));
         brokers.accept(call);
         return call.response();

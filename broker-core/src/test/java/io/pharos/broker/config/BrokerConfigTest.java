@@ -169,6 +169,7 @@ class BrokerConfigTest {
                         storePathCommitLog=/home/mq/store/commitlog
                         storePathRootDir=/home/mq/store
                         storeType=default
+                        strictConfig=false
                         stuckQueueSeconds=60
                         syncFlushTimeout=5000
                         tieredBackup=false

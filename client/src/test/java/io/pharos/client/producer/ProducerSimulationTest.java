@@ -14,6 +14,7 @@ import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.quota.UrgentSend;
 import io.pharos.protocol.message.BatchBody;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -69,6 +70,19 @@ class ProducerSimulationTest {
         cluster.calls.get(0).respond(STORED);
 
         assertThat(cluster.calls).extracting(call -> bodies(call).size()).containsExactly(1, 1, 98);
+    }
+
+    @Test
+    void retryCloseToItsDeadlineLimitsTheDelayOfAQuota() {
+        cluster.route(Map.of("a", 6));
+        send(PLAIN);
+        assertThat(cluster.lastRequest).isInstanceOf(SendMessage.class);
+
+        cluster.advanceMillis(8_000);
+        cluster.calls.get(0).respond(Reply.failed(2, "quota exceeded"));
+        cluster.advanceMillis(200);
+
+        assertThat(UrgentSend.maxDelayMillis(cluster.lastRequest.toExt())).isBetween(1_500L, 1_600L);
     }
 
     @Test
