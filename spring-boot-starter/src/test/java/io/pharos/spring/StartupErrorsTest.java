@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.scheduling.annotation.Async;
@@ -226,8 +227,11 @@ class StartupErrorsTest extends StarterFixture {
     @ParameterizedTest
     @ValueSource(strings = {"pharos.tls-cafile", "pharos.tls.ca"})
     void misspeltSecuritySystemPropertyIsNamed(String name) {
+        String source = StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
         application
-                .withSystemProperties(name + "=x")
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .replace(source, new MapPropertySource(source, Map.of(name, "x"))))
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name + " is not a property"));
     }
 

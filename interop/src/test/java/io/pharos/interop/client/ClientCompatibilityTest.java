@@ -325,14 +325,14 @@ class ClientCompatibilityTest {
     @Test
     void membersWithDifferentTopicsBothLogIt() {
         try (LogLines log = new LogLines("io.pharos.client.consumer.MixedSubscriptions")) {
-            client.consumer("shared")
+            client.consumer("two-topics")
                     .subscribe(topic("Invoices", 2))
                     .listen(message -> {})
                     .checkFetching();
-            client.consumer("shared").subscribe(topic("Parcels", 2)).listen(message -> {});
+            client.consumer("two-topics").subscribe(topic("Parcels", 2)).listen(message -> {});
 
             await().untilAsserted(() -> assertThat(log.of("subscriptions differ in the group"))
-                    .filteredOn(line -> line.contains("give each application its own group group=[shared]"))
+                    .filteredOn(line -> line.contains("give each application its own group group=[two-topics]"))
                     .hasSize(2));
         }
     }
