@@ -75,7 +75,7 @@ class ProducerSimulationTest {
     @Test
     void retryCloseToItsDeadlineLimitsTheDelayOfAQuota() {
         cluster.route(Map.of("a", 6));
-        send(PLAIN);
+        var unused = send(PLAIN);
         assertThat(cluster.lastRequest).isInstanceOf(SendMessage.class);
 
         cluster.advanceMillis(8_000);
