@@ -65,7 +65,7 @@ class MigratedUsersTest {
             for (String line : lines) {
                 tools.mustSucceed(group.nameServer.address(), (line + " -b " + group.apache.address()).split(" ", -1));
             }
-            group.lab
+            Broker pharos = group.lab
                     .broker(group.slave(Broker.Kind.PHAROS, 1)
                             .with("migrateAuthFromV1Enabled", "true")
                             .with("aclFile", accounts.toString()))
@@ -82,6 +82,34 @@ class MigratedUsersTest {
             assertThat(group.run("pharos user list" + as("admin", "next-secret"))
                             .succeeded())
                     .containsPattern("disabled +normal +no +" + (authorizes ? 1 : 0) + " ");
+
+            if (authorizes) {
+                goBack(group, pharos);
+                assertThat(tools.run(
+                                        group.nameServer.address(),
+                                        "getAcl",
+                                        "-s",
+                                        "User:disabled",
+                                        "-b",
+                                        group.apache.address())
+                                .out())
+                        .contains("Topic:other");
+            }
         }
+    }
+
+    /** Replaces the store of Apache RocketMQ as the guide says. */
+    private void goBack(MigratingGroup group, Broker pharos) throws IOException {
+        group.apache.child().terminate();
+        pharos.child().terminate();
+        Path store = group.apache.child().directory().resolve("store");
+        Path old = Files.move(store, store.resolveSibling("old-store"));
+        Files.move(pharos.child().directory().resolve("store"), store);
+        for (String kept : List.of("config/users", "config/acls")) {
+            assertThat(Path.of("../docs/start/migrate.md")).content().contains("`" + kept + "`");
+            Files.move(old.resolve(kept), store.resolve(kept));
+        }
+        group.apache.restart();
+        group.apache.awaiting("the master").until(() -> group.apache.address().equals(group.master()));
     }
 }

@@ -1,5 +1,6 @@
 package io.pharos.interop.admin;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,8 +16,12 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.interop.peer.Workload;
+import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopReceipt;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.migration.MigrationStatus.Stage;
 import io.pharos.protocol.internal.migration.TakeOverGroup;
 import io.pharos.protocol.message.MessageRecord;
@@ -28,6 +33,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,10 +89,10 @@ abstract class MigrationCases {
         group = new MigratingGroup(getClass(), names, kind, "brokerRole", "SYNC_MASTER");
         group.awaitApacheStatistics();
         BrokerClient apache = group.at(group.apache);
-        for (String topic : List.of("orders", "numbers", "deferred")) {
+        for (String topic : List.of("orders", "numbers", "deferred", "jobs")) {
             Fixtures.createTopic(apache, topic, QUEUES);
         }
-        for (String consumers : List.of("retrying", "slow", "offline")) {
+        for (String consumers : List.of("retrying", "slow", "offline", "poppers")) {
             apache.putGroup(GroupConfig.of(consumers));
             IntStream.range(0, QUEUES).forEach(queue -> apache.commit(consumers, "orders", queue, 0));
         }
@@ -147,6 +153,7 @@ abstract class MigrationCases {
         BrokerClient apache = group.at(group.apache);
         apache.commit("offline", "orders", 1, 17);
         deleteTopics(apache);
+        popOnce(group.apache, "on Apache RocketMQ");
         deferred = group.lab.deferredClient(clients, group.nameServer.address(), "transactions");
         deferred.order("half", "deferred", "open", "UNKNOW", "COMMIT_MESSAGE");
         deferred.order("half", "deferred", "rolled-back", "ROLLBACK_MESSAGE", "ROLLBACK_MESSAGE");
@@ -236,13 +243,22 @@ abstract class MigrationCases {
 
     @Test
     @Order(6)
-    void wayBackKeepsWhatPharosHasStored() throws IOException {
+    void wayBackKeepsWhatPharosHasStored() throws Exception {
+        popOnce(pharos, "on Pharos");
+        Fixtures.send(group.at(pharos), "reused", "deleted on Pharos", Map.of());
+        group.at(pharos).call(new DeleteTopicInBroker("reused"));
+        Fixtures.createTopic(group.at(pharos), "reused", QUEUES);
+        Map<String, Object> before = view(pharos);
         group.apache.child().terminate();
         pharos.child().terminate();
         assertThat(pharos.child().exitCode()).isIn(0, 143);
         Path store = group.apache.child().directory().resolve("store");
         Files.move(store, store.resolveSibling("old-store"));
-        Files.move(pharos.child().directory().resolve("store"), store);
+        String source = pharos.child().directory().resolve("store").toString();
+        assertThat(new ProcessBuilder("cp", "-a", source, store.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
         group.apache.restart();
         group.apache.awaiting("the master").until(() -> group.apache.address().equals(group.master()));
         group.awaitApacheStatistics();
@@ -253,10 +269,84 @@ abstract class MigrationCases {
 
         assertThat(group.at(group.apache).offsets().get("offline", "orders", 1)).isEqualTo(17);
         assertEachSendIsAtItsOffset(group.apache);
+        awaitTimers(group.apache);
+        assertThat(view(group.apache)).isEqualTo(before);
         long end = group.at(group.apache).ranges("numbers", 1).get(0).max();
         // The master has no slave to wait for.
         Fixtures.send(group.at(group.apache), "numbers", "back", Map.of("WAIT", "false"));
         await().untilAsserted(() -> assertThat(stored(group.apache, "numbers")).containsEntry("0@" + end, "back"));
+    }
+
+    @Test
+    @Order(7)
+    void oldDirectoryIsRefusedAndAnEmptyOneMigratesAgain() throws IOException {
+        pharos.restart();
+        await().atMost(TIMEOUT).until(() -> !pharos.child().isAlive());
+        assertThat(pharos.child().directory().resolve("errors.log")).content().contains("serves the group now");
+        assertThat(group.master()).isEqualTo(group.apache.address());
+
+        BrokerClient apache = group.at(group.apache);
+        popOnce(group.apache, "on Apache RocketMQ again");
+        apache.commit("offline", "orders", 1, 5);
+        apache.call(new DeleteTopicInBroker("refilled"));
+        Fixtures.createTopic(apache, "refilled", QUEUES);
+        Fixtures.send(apache, "reused", "second owner", Map.of("WAIT", "false"));
+        pharos = group.startPharosSlave();
+        Map<String, Object> before = view(group.apache);
+
+        group.run(MIGRATE).succeeded();
+
+        awaitTimers(pharos);
+        assertThat(view(pharos)).isEqualTo(before);
+        popOnce(pharos, "on Pharos again");
+    }
+
+    /** What clients can read of the topics that no load writes to. */
+    private Map<String, Object> view(Broker broker) {
+        Map<String, Object> view = new TreeMap<>();
+        for (String topic : List.of("deferred", "jobs", "reused", "recreated", "refilled")) {
+            view.put(topic, stored(broker, topic));
+        }
+        view.put("offset", group.at(broker).offsets().get("offline", "orders", 1));
+        return view;
+    }
+
+    /** Timers are delivered in the order of their times, so any that a broker repeats arrives before a new one. */
+    private void awaitTimers(Broker broker) {
+        if (kind == Broker.Kind.STOCK) {
+            String body = "timer on " + broker.address();
+            Fixtures.send(group.at(broker), "numbers", body, Map.of("TIMER_DELAY_SEC", "1", "WAIT", "false"));
+            await().atMost(TIMEOUT).until(() -> stored(broker, "numbers").containsValue(body));
+        }
+    }
+
+    /** Sends a job, which must be the only one that the pop consumer gets, and acknowledges it. */
+    private void popOnce(Broker broker, String body) {
+        if (kind != Broker.Kind.STOCK) {
+            return;
+        }
+        BrokerClient master = group.at(broker);
+        long offset =
+                Fixtures.send(master, "jobs", body, Map.of("WAIT", "false")).queueOffset();
+        await().until(() -> stored(broker, "jobs").containsValue(body));
+        Command popped = master.call(new PopMessage(
+                "poppers", "jobs", 0, 32, 3_600_000, 0, System.currentTimeMillis(), true, null, null, false, null));
+        MessageRecord first = requireNonNull(
+                MessageRecord.at(popped.body().slice(), 0, popped.body().remaining()));
+        assertThat(first.queueOffset()).as("first popped message").isEqualTo(offset);
+        PopMessage.Answer pop = PopMessage.Answer.from(popped.ext());
+        master.call(AckMessage.of(
+                "poppers",
+                "jobs",
+                new PopReceipt(
+                        offset,
+                        pop.popTime(),
+                        pop.invisibleMillis(),
+                        pop.reviveQueueId(),
+                        0,
+                        MigratingGroup.NAME,
+                        0,
+                        offset)));
     }
 
     private void assertOldMasterServesNobody() {
