@@ -14,6 +14,7 @@ import io.pharos.protocol.internal.migration.MigrationStatus.Stage;
 import io.pharos.protocol.internal.migration.TakeOverGroup;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +94,18 @@ class PromotionTest {
 
         witness.close();
         serving.close();
+        assertThat(stage(group.slave(1))).isEqualTo(Stage.MASTER);
+    }
+
+    @Test
+    void roleSurvivesTheCorruptionOfItsNewestFile() throws Exception {
+        store("1 ASYNC_MASTER false\n");
+        try (Broker promoted = group.slave(1)) {
+            assertThat(group.rig.ask(promoted, new TakeOverGroup(true)).code()).isZero();
+        }
+        Path newest = group.directory(1).resolve("replication/promotion.gen-3");
+        Files.writeString(newest, Files.readString(newest).replace("true", "trie"));
+
         assertThat(stage(group.slave(1))).isEqualTo(Stage.MASTER);
     }
 

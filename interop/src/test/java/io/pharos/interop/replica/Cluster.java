@@ -39,6 +39,7 @@ final class Cluster implements AutoCloseable {
     private Path directory;
     private List<String> brokerSettings;
     private Optional<Path> bucket = Optional.empty();
+    private Optional<MigratedStore> origin = Optional.empty();
 
     /** The disk is empty if this test may not mount one. */
     record Machine(int host, Server nameServer, Server broker, Optional<Tmpfs> disk) {
@@ -66,6 +67,13 @@ final class Cluster implements AutoCloseable {
     void startWithTier(Path directory) throws IOException {
         bucket = Optional.of(directory.resolve("bucket"));
         start(directory);
+    }
+
+    /** Starts brokers on copies of a {@link MigratedStore}. */
+    void startMigrated(Path directory) throws IOException {
+        origin = Optional.of(new MigratedStore());
+        start(directory);
+        MigratedStore.reuseTopic(this);
     }
 
     /** The directory of the second tier, if there is one. */
@@ -121,6 +129,9 @@ final class Cluster implements AutoCloseable {
             Path mountPoint = Files.createDirectory(directory.resolve("disk" + host));
             Optional<Tmpfs> disk = disks.size() == host ? Tmpfs.mount(mountPoint) : Optional.empty();
             disk.ifPresent(disks::add);
+            if (origin.isPresent()) {
+                origin.get().writeTo(mountPoint.resolve("store"));
+            }
             String nameServer = nameServers.split(";", -1)[host];
             machines.add(new Machine(
                     host,

@@ -36,7 +36,7 @@ class ClusterFaultTest {
 
     private static final List<Fault> FAULTS = Stream.<Fault[]>of(
                     Outage.values(), LostFiles.values(), FullDisk.values(), CorruptByte.values(), new Fault[] {
-                        new BehindRetention(), new ElectByForce()
+                        new BehindRetention(), new ElectByForce(), new RemovedNameServer()
                     })
             .flatMap(Stream::of)
             .toList();
@@ -82,7 +82,7 @@ class ClusterFaultTest {
             if (tiered) {
                 cluster.startWithTier(directory);
             } else {
-                cluster.start(directory);
+                cluster.startMigrated(directory);
             }
             try (Traffic traffic = new Traffic(cluster)) {
                 traffic.betweenFaults(cluster.awaitRepaired());
@@ -131,6 +131,8 @@ class ClusterFaultTest {
             Collections.shuffle(shuffled, random);
             schedule.addAll(shuffled);
         }
+        // A replica must copy the start of the log again before retention deletes the messages of the migrated store.
+        Collections.swap(schedule, 0, Math.max(0, schedule.indexOf(LostFiles.LOSE_FIRST_SEGMENTS)));
         return schedule.subList(0, rounds);
     }
 
@@ -147,6 +149,9 @@ class ClusterFaultTest {
         LOG.info("cluster repaired fault=[{}] master=[{}]", fault, master);
         scene.traffic().setFaulty(false);
         scene.traffic().betweenFaults(master);
+        if (scene.cluster().bucket().isEmpty()) {
+            MigratedStore.assertNothingReturned(scene.cluster());
+        }
     }
 
     private void check(Cluster cluster, Traffic traffic) throws Exception {
