@@ -17,6 +17,7 @@ import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Batches;
@@ -26,7 +27,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +108,20 @@ class BatchTopicCommandsTest {
 
         assertThat(result.out()).doesNotContain("times fewer");
         assertThat(result.err()).contains("compression not measured", "256 KiB");
+    }
+
+    /** Their responses share one connection, so the broker asks for some of the pulls again. */
+    @Test
+    void concurrentReadsOfLargeMembersGetAllOfThem() {
+        Command stored = broker.call(Batches.of(TOPIC, Collections.nCopies(100, "x".repeat(5_000))));
+        assertThat(stored.code()).isZero();
+
+        List<CompletableFuture<List<MessageRecord>>> reads = IntStream.range(0, 64)
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> TestCluster.read(broker, TOPIC, 0), task -> new Thread(task).start()))
+                .toList();
+
+        assertThat(reads).allSatisfy(read -> assertThat(read.join()).hasSize(100));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.pull.UnreadResponses;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.internal.PausableConnection;
 import io.pharos.store.Found;
@@ -129,7 +130,8 @@ final class PullReader {
             // The connection is not read until its output has drained, so the next pull waits in the socket.
             found.release();
             PullMessage.Answer same = new PullMessage.Answer(0, request.queueOffset(), found.min(), found.max());
-            return new Reply(ResponseCode.PULL_RETRY_IMMEDIATELY, "UNREAD_RESPONSES", same.toExt(), Command.NO_BODY);
+            return new Reply(
+                    ResponseCode.PULL_RETRY_IMMEDIATELY, UnreadResponses.REMARK, same.toExt(), Command.NO_BODY);
         }
         PullMessage.Answer header = new PullMessage.Answer(0, found.next(), found.min(), found.max());
         progress.pulled(

@@ -8,6 +8,7 @@ import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.UnreadResponses;
 import io.pharos.protocol.message.MessageRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,7 +58,11 @@ public final class QueueCursor {
                 0,
                 Subscription.TAG,
                 Integer.MAX_VALUE);
-        Command response = broker.call(pull, ResponseCode.PULL_OFFSET_MOVED, ResponseCode.PULL_RETRY_IMMEDIATELY);
+        Command response;
+        do {
+            // Other requests may share the connection.
+            response = broker.call(pull, ResponseCode.PULL_OFFSET_MOVED, ResponseCode.PULL_RETRY_IMMEDIATELY);
+        } while (UnreadResponses.REMARK.equals(response.remark()));
         long next = AdminClient.decode(broker.name(), response.ext(), PullMessage.Answer::from)
                 .nextOffset();
         if (next <= offset) {
