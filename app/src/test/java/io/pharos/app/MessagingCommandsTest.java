@@ -64,8 +64,8 @@ class MessagingCommandsTest {
 
     @Test
     void batchTopicShowsItsTypeAndCompression(@TempDir Path directory) throws IOException {
-        Path events =
-                Files.writeString(directory.resolve("events"), "{\"state\":\"PAID\"}\n\n{\"state\":\"SHIPPED\"}\n");
+        Path events = Files.writeString(
+                directory.resolve("events"), "{\"state\":\"PAID\"}\n\n{\"state\":\"SHIPPED\"}\n".repeat(8_000));
         cluster.ok("topic create Events --batched --queues 1");
 
         assertThat(cluster.ok("topic describe Events")).contains("queue.type=BatchCQ");

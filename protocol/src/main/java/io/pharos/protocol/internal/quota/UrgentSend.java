@@ -1,6 +1,5 @@
 package io.pharos.protocol.internal.quota;
 
-import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
@@ -12,7 +11,7 @@ import java.nio.ByteBuffer;
  *
  * @param maxDelayMillis how long a quota may delay it
  */
-public record UrgentSend(SendMessage send, long maxDelayMillis) implements Request {
+public record UrgentSend(Request send, long maxDelayMillis) implements Request {
     private static final String MAX_DELAY = "pharosMaxDelay";
 
     /** The longest delay that a request accepts; {@link Long#MAX_VALUE} if it states none. */
