@@ -200,6 +200,20 @@ class RegionHistoryTest {
     }
 
     @Test
+    void switchRefusesARegionThatHasDeletedUnexpiredMessages() throws Exception {
+        rig.east.send(1, "large", 3, ReplicaRig.SEGMENT / 2);
+        stopStandby(rig.east, rig.west);
+        loseAndPromote(rig.east, rig.west);
+        // As a full disk does, or a retention that only the lost region had shortened.
+        rig.east.moveAway(rig.east.segment(1, 0));
+        rig.start(rig.east, 1);
+
+        await().untilAsserted(() -> assertThat(rig.expect(1, "mirror switch --dry-run --to east"))
+                .contains("has deleted unexpired messages", "empty directory"));
+        assertThat(rig.run("doctor").out()).contains("has deleted unexpired messages");
+    }
+
+    @Test
     void recoverySendsEachLostMessageOnce() throws Exception {
         stopStandby(rig.east, rig.west);
         BrokerHistory east = in(rig.east);

@@ -20,7 +20,7 @@ public record LogSummary(
     static final String EPOCHS = "pharosLogEpochs";
 
     /** Reads a broker's runtime info; null if that has no log offsets. */
-    static @Nullable LogSummary of(Map<String, String> runtime) {
+    public static @Nullable LogSummary of(Map<String, String> runtime) {
         Long start = number(runtime, "commitLogMinOffset");
         Long end = number(runtime, "commitLogMaxOffset");
         if (start == null || end == null) {

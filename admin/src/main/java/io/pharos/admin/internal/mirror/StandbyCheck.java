@@ -4,12 +4,15 @@ import io.pharos.admin.internal.access.AccessSettings;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.storage.StorageSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Finds standbys that would admit other callers than their master, or keep fewer messages. They copy its users, but not its file. */
 public record StandbyCheck(AdminClient client, Mirror mirror) {
@@ -25,7 +28,10 @@ public record StandbyCheck(AdminClient client, Mirror mirror) {
         }
     }
 
-    private record Access(AccessSettings settings, long unreadableSecrets) {}
+    private record Access(
+            AccessSettings settings,
+            long unreadableSecrets,
+            @Nullable LogSummary log) {}
 
     /** Compares the responding replicas of a region with the master. Empty if there is no master. */
     public Partial<List<Problem>> compare(String region) {
@@ -67,6 +73,13 @@ public record StandbyCheck(AdminClient client, Mirror mirror) {
                     "give it the master's values, and restart it",
                     false));
         }
+        if (standby.log != null && master.log != null && standby.log.lacksHeadOf(master.log)) {
+            problems.add(new Problem(
+                    address,
+                    "has deleted unexpired messages that its master has, before log offset " + standby.log.start(),
+                    "free space on its disk, and start it with an empty directory after 'pharos mirror recover'",
+                    false));
+        }
         return problems;
     }
 
@@ -97,7 +110,10 @@ public record StandbyCheck(AdminClient client, Mirror mirror) {
 
     private Access read(String address) {
         BrokerClient broker = new BrokerClient(client, new BrokerRef("", mirror.name(), address, List.of()));
+        KeyValues stats = broker.runtime().stats();
         return new Access(
-                new AccessSettings(broker.config()), broker.runtime().stats().number("pharosUnreadableSecrets"));
+                new AccessSettings(broker.config()),
+                stats.number("pharosUnreadableSecrets"),
+                LogSummary.of(stats.values()));
     }
 }
