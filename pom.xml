@@ -54,19 +54,18 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- How long each fuzz target runs; the soak profile raises it. -->
-    <fuzz.duration>5s</fuzz.duration>
-    <!-- A JUnit tag expression; see Tags in the module suite. -->
+    <!-- A JUnit tag expression for Surefire, which runs the tests of "mvn test" and "./verify" with coverage. -->
     <test.tags>!integration &amp; !cluster &amp; !soak</test.tags>
-    <soak>false</soak>
-    <!-- Test JVMs per module. Interop tests mostly wait for other processes. -->
     <test.forks>2</test.forks>
-    <interop.forks>3</interop.forks>
     <test.jvm.options>-Xms256m -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m
       -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${test.jvm.opens}</test.jvm.options>
     <!-- For a module whose tests need a package of the JDK that the launcher opens. -->
     <test.jvm.opens></test.jvm.opens>
-    <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*</errorprone.options>
+    <!-- For a module whose tests must not see an artifact that it compiles against. -->
+    <test.excluded.artifact></test.excluded.artifact>
+    <!-- A regular expression for the source files that the static checks cover. -->
+    <checked.files>.*</checked.files>
+    <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*|(?!${checked.files}).*</errorprone.options>
     <pulsar.version>4.2.4</pulsar.version>
     <rocketmq.version>5.5.0</rocketmq.version>
 
@@ -479,6 +478,18 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>${maven.multiModuleProjectDirectory}/.mvn</directory>
+        <includes>
+          <include>test-jvm.options</include>
+        </includes>
+        <filtering>true</filtering>
+      </testResource>
+    </testResources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -496,8 +507,6 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
           <configuration>
-            <!-- ./verify calls jar:jar in modules without classes too. -->
-            <skipIfEmpty>true</skipIfEmpty>
             <archive>
               <manifest>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
@@ -575,13 +584,9 @@
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>
             </includes>
-            <argLine>${test.jvm.options}</argLine>
+            <argLine>@target/test-classes/test-jvm.options</argLine>
             <forkCount>${test.forks}</forkCount>
             <groups>${test.tags}</groups>
-            <systemPropertyVariables>
-              <soak>${soak}</soak>
-              <pharos.version>${project.version}</pharos.version>
-            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -778,12 +783,34 @@
         </plugins>
       </build>
     </profile>
+    <!-- Writes each module's class path for the test runner of ./verify. -->
     <profile>
-      <id>soak</id>
+      <id>runner</id>
       <properties>
-        <fuzz.duration>8m</fuzz.duration>
-        <soak>true</soak>
+        <skipTests>true</skipTests>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-class-path</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <excludeTypes>pom</excludeTypes>
+                  <excludeArtifactIds>${test.excluded.artifact}</excludeArtifactIds>
+                  <outputFile>${project.build.directory}/test.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Writes a JaCoCo report to each module's target/site/jacoco. No coverage figure fails the build. -->
     <profile>
@@ -819,20 +846,13 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <argLine>@{jacoco.agent} ${test.jvm.options}</argLine>
+              <argLine>@{jacoco.agent} @target/test-classes/test-jvm.options</argLine>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- Builds in a directory of its own, so that ./verify can run the static checks beside the tests. -->
-    <profile>
-      <id>checks</id>
-      <build>
-        <directory>${project.basedir}/target/checks</directory>
-      </build>
-    </profile>
-    <!-- Compiles without static analysis, for the launcher and for the tests of ./verify. -->
+    <!-- Compiles without static analysis, for the launcher and for plain ./verify. -->
     <profile>
       <id>unchecked</id>
       <properties>

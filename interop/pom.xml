@@ -209,16 +209,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- These tests mostly wait for processes. The order is that of names, so that the small ones of codec come last. -->
-          <forkCount>${interop.forks}</forkCount>
-          <reuseForks>true</reuseForks>
-          <runOrder>alphabetical</runOrder>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <!-- The original's own jars ask for several versions of one library; this module is not shipped. -->

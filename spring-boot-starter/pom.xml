@@ -12,6 +12,7 @@
 
   <properties>
     <test.forks>1</test.forks>
+    <test.excluded.artifact>spring-boot-health</test.excluded.artifact>
   </properties>
 
   <dependencyManagement>
@@ -136,7 +137,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- These tests run on Boot 3.5. HostApplicationsTest in the module interop covers Boot 4. -->
-          <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
+          <classpathDependencyExcludes>org.springframework.boot:${test.excluded.artifact}</classpathDependencyExcludes>
         </configuration>
       </plugin>
     </plugins>

@@ -9,12 +9,16 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-suite</artifactId>
-  <description>Decides which tests run, how often and with which seeds.</description>
+  <description>Runs the tests, and decides which of them run, how often and with which seeds.</description>
 
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
     </dependency>
     <dependency>
       <groupId>net.jqwik</groupId>

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The archive, installed as docs/start/install.md describes but under a temporary root. Pharos never runs as root. */
 final class Installation implements AutoCloseable {
-    private static final String NAME = System.getProperty("archive.name");
+    private static final String NAME = "pharos-" + System.getProperty("pharos.version");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path root;

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,11 +18,11 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
-/** Sums up Surefire's reports at the end of {@code ./verify}. It runs from source after a failed build too, so it uses only the JDK. */
+/** Sums up the test reports at the end of {@code ./verify}. It runs from source after a failed build too, so it uses only the JDK. */
 public final class Summary {
     private static final int SLOWEST = 10;
 
-    private final Map<String, Double> secondsByClass = new HashMap<>();
+    private final List<Map.Entry<Double, String>> times = new ArrayList<>();
     private final Set<String> notTested = new TreeSet<>();
     private final List<String> failed = new ArrayList<>();
     private int passed;
@@ -31,14 +30,19 @@ public final class Summary {
 
     Summary() {}
 
-    /** Prints the summary of these report directories, and exits with 1 if a test has failed or none has run. */
-    public static void main(String[] directories) throws IOException {
+    /**
+     * Prints the summary of the given report directories, and exits with 1 if a test has failed. It does so too if none has run,
+     * unless an argument is {@code --allow-none}.
+     */
+    public static void main(String[] arguments) throws IOException {
+        List<String> directories = new ArrayList<>(List.of(arguments));
+        boolean allowNone = directories.remove("--allow-none");
         Summary summary = new Summary();
         for (String directory : directories) {
             summary.read(Path.of(directory));
         }
         summary.lines().forEach(System.out::println);
-        System.exit(summary.isSuccess() ? 0 : 1);
+        System.exit(summary.isSuccess() || (allowNone && summary.failed.isEmpty()) ? 0 : 1);
     }
 
     void read(Path directory) throws IOException {
@@ -70,9 +74,10 @@ public final class Summary {
             failed.add("the unreadable report " + file);
             return;
         }
-        // Surefire appends the stage in parentheses.
-        String name = suite.getAttribute("name").replaceFirst("\\(.*", "");
-        secondsByClass.merge(name, Double.parseDouble(suite.getAttribute("time")), Double::sum);
+        String name = suite.getAttribute("name");
+        // Surefire does not report CPU time.
+        String cpu = suite.hasAttribute("cpu") ? format(suite, "cpu") + " of CPU" : "";
+        times.add(Map.entry(seconds(suite, "time"), format(suite, "time") + cpu + "  " + name));
         NodeList tests = suite.getElementsByTagName("testcase");
         for (int index = 0; index < tests.getLength(); index++) {
             Element test = (Element) tests.item(index);
@@ -86,6 +91,14 @@ public final class Summary {
         }
     }
 
+    private static double seconds(Element suite, String attribute) {
+        return Double.parseDouble(suite.getAttribute(attribute));
+    }
+
+    private static String format(Element suite, String attribute) {
+        return String.format(Locale.ROOT, "%6.0f s", seconds(suite, attribute));
+    }
+
     private static boolean has(Element test, String child) {
         return test.getElementsByTagName(child).getLength() > 0;
     }
@@ -97,10 +110,10 @@ public final class Summary {
     List<String> lines() {
         List<String> lines = new ArrayList<>(notTested);
         lines.add("Slowest classes:");
-        secondsByClass.entrySet().stream()
-                .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+        times.stream()
+                .sorted(Map.Entry.<Double, String>comparingByKey().reversed())
                 .limit(SLOWEST)
-                .forEach(slow -> lines.add(String.format(Locale.ROOT, "%6.0f s  %s", slow.getValue(), slow.getKey())));
+                .forEach(slow -> lines.add(slow.getValue()));
         failed.forEach(test -> lines.add("FAILED: " + test));
         lines.add("Tests: " + passed + " passed, " + failed.size() + " failed, " + skipped + " skipped");
         return lines;

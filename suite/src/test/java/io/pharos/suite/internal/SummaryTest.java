@@ -15,9 +15,9 @@ class SummaryTest {
     private Path reports;
 
     @Test
-    void countsEveryOutcomeAndAddsTheStagesOfAClass() throws IOException {
+    void countsEveryOutcomeAndListsTheSlowestClassesFirst() throws IOException {
         report("A", "1.0", "<testcase name='ok'/><testcase name='absent'><skipped/></testcase>");
-        report("A(integration)", "9.0", "<testcase name='wrong'><failure/></testcase>");
+        report("C", "9.0", "<testcase name='wrong'><failure/></testcase>");
         report("B", "5.0", "<testcase name='threw'><error/></testcase><testcase name='ok'/>");
         Files.writeString(reports.resolve("A-output.txt"), "noise\nNOT TESTED: S3\nNOT TESTED: S3\n");
 
@@ -27,10 +27,11 @@ class SummaryTest {
                 .containsExactly(
                         "NOT TESTED: S3",
                         "Slowest classes:",
-                        "    10 s  A",
+                        "     9 s  C",
                         "     5 s  B",
-                        "FAILED: A#wrong",
+                        "     1 s  A",
                         "FAILED: B#threw",
+                        "FAILED: C#wrong",
                         "Tests: 2 passed, 2 failed, 1 skipped");
         assertThat(summary.isSuccess()).isFalse();
     }

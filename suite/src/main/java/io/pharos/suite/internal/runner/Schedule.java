@@ -1,0 +1,72 @@
+package io.pharos.suite.internal.runner;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which class runs next. Long classes start first, so that short ones fill the end. A JVM stays with its module,
+ * because a new one must load and compile everything again. Not thread-safe.
+ */
+final class Schedule {
+    /** At most {@code max} of the matching classes run at a time. */
+    record Limit(Predicate<TestClass> classes, int max) {}
+
+    private final List<TestClass> waiting;
+    private final List<TestClass> running = new ArrayList<>();
+    private final List<Limit> limits;
+
+    Schedule(List<TestClass> classes, List<Limit> limits) {
+        this.waiting = new ArrayList<>(classes);
+        this.waiting.sort(Comparator.comparingInt(TestClass::weight).reversed());
+        this.limits = limits;
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /**
+     * Starts a class, unless the limits allow none.
+     *
+     * @param previous what the caller's JVM has just run
+     */
+    Optional<TestClass> start(@Nullable TestClass previous) {
+        List<TestClass> allowed = waiting.stream().filter(this::isAllowed).toList();
+        Optional<TestClass> next = allowed.stream()
+                .filter(TestClass::isCluster)
+                .findFirst()
+                .or(() -> allowed.stream()
+                        .filter(test -> previous != null && test.sharesJvmWith(previous))
+                        .findFirst())
+                .or(() -> allowed.stream().max(Comparator.comparingDouble(this::workPerJvm)));
+        next.ifPresent(waiting::remove);
+        next.ifPresent(running::add);
+        return next;
+    }
+
+    void finish(TestClass test) {
+        running.remove(test);
+    }
+
+    private boolean isAllowed(TestClass test) {
+        return limits.stream()
+                .filter(limit -> limit.classes().test(test))
+                .allMatch(limit -> running.stream().filter(limit.classes()).count() < limit.max());
+    }
+
+    /** The work that each JVM of the class's module would have left with one more JVM. */
+    private double workPerJvm(TestClass test) {
+        int work = waiting.stream()
+                .filter(other -> !other.isCluster() && (other.equals(test) || other.sharesJvmWith(test)))
+                .mapToInt(TestClass::weight)
+                .sum();
+        long jvms = running.stream()
+                .filter(other -> !other.isCluster() && other.sharesJvmWith(test))
+                .count();
+        return work / (jvms + 1.0);
+    }
+}

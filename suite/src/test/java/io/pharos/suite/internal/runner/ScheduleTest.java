@@ -1,0 +1,49 @@
+package io.pharos.suite.internal.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.suite.internal.Tags;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ScheduleTest {
+    static TestClass test(String module, String name, String... tags) {
+        return new TestClass(module, name, Set.of(tags), Variant.ORDINARY, ".*");
+    }
+
+    @Test
+    void clusterClassesStartFirstWithinTheirLimit() {
+        TestClass unit = test("interop", "Unit");
+        TestClass first = test("interop", "First", Tags.CLUSTER);
+        TestClass second = test("interop", "Second", Tags.CLUSTER);
+        Schedule schedule =
+                new Schedule(List.of(unit, first, second), List.of(new Schedule.Limit(TestClass::isCluster, 1)));
+
+        assertThat(schedule.start(null)).contains(first);
+        assertThat(schedule.start(null)).contains(unit);
+        assertThat(schedule.start(null)).isEmpty();
+        assertThat(schedule.hasWaiting()).isTrue();
+        schedule.finish(first);
+        assertThat(schedule.start(first)).contains(second);
+        assertThat(schedule.hasWaiting()).isFalse();
+    }
+
+    @Test
+    void aJvmStaysWithItsModule() {
+        TestClass next = test("base", "Next");
+        Schedule schedule = new Schedule(List.of(test("broker", "Slow", Tags.INTEGRATION), next), List.of());
+
+        assertThat(schedule.start(test("base", "Previous"))).contains(next);
+    }
+
+    @Test
+    void aNewJvmTakesTheLongestClassOfTheModuleWithMostWork() {
+        TestClass slow = test("broker", "Slow", Tags.INTEGRATION);
+        TestClass other = test("base", "Quick");
+        Schedule schedule = new Schedule(List.of(other, test("broker", "Quick"), slow), List.of());
+
+        assertThat(schedule.start(null)).contains(slow);
+        assertThat(schedule.start(null)).contains(other);
+    }
+}
