@@ -69,6 +69,8 @@
     <pulsar.version>4.2.4</pulsar.version>
     <rocketmq.version>5.5.0</rocketmq.version>
 
+    <!-- The last line for Java 17. -->
+    <aircompressor.version>2.0.3</aircompressor.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -276,6 +278,11 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.airlift</groupId>
+        <artifactId>aircompressor</artifactId>
+        <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-protocol</artifactId>
+  <name>Pharos protocol</name>
 
   <dependencies>
     <dependency>
@@ -23,6 +24,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.airlift</groupId>
+      <artifactId>aircompressor</artifactId>
     </dependency>
     <!-- Gradle refuses it beside org.lz4:lz4-java, which other clients bring. See Lz4Blocks. -->
     <dependency>

@@ -23,7 +23,7 @@ interface Lz4Blocks {
 
     static Lz4Blocks fastest() {
         try {
-            return new LibraryLz4Blocks();
+            return new NativeLz4Blocks();
         } catch (LinkageError absent) {
             return new JavaLz4Blocks();
         }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Compares our blocks and frames with those of lz4-java, which Apache RocketMQ's clients use. */
 class Lz4Test {
     private static final Lz4Blocks OURS = new JavaLz4Blocks();
-    private static final Lz4Blocks LIBRARY = new LibraryLz4Blocks();
+    private static final Lz4Blocks LIBRARY = new NativeLz4Blocks();
 
     private final Random random = new Random(1);
 
