@@ -1,4 +1,4 @@
-<!-- A template: WebServiceAndWorkerTest makes a module of it for each Boot release and application. -->
+<!-- A template: the class Shop makes a module of it for each Boot release and application. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

@@ -13,7 +13,7 @@ import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
-import io.pharos.interop.peer.OutsideProject;
+import io.pharos.interop.peer.Shop;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.auth.Credential;
@@ -31,7 +31,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,18 +48,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.INTEGRATION)
 class WebServiceAndWorkerTest {
-    private static final List<String> RELEASES = List.of("3.5.16", "4.2.0");
-    private static final String SECRET = "a-long-enough-secret";
+    private static final List<String> RELEASES = List.of(Shop.BOOT_3, Shop.BOOT_4);
+    private static final String SECRET = Shop.SECRET;
     private static final Duration STARTUP = Duration.ofMinutes(3);
     private static final String ORDER = """
             {"sender": "%s", "delivery_month": "MARCH", "placed_at": "2026-03-04T05:06:07.000000008Z",
              "address": {"street_name": "Harbor Road", "number": 7}}""";
     private static final String PRINTED =
             "Order[sender=%s, deliveryMonth=MARCH, placedAt=2026-03-04T05:06:07.000000008Z, address=Harbor Road 7]";
-    private static final String WEB_STARTERS = """
-            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>
-            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
-            """;
 
     @TempDir
     Path directory;
@@ -70,7 +65,7 @@ class WebServiceAndWorkerTest {
     @Test
     void everyWorkerReceivesEqualValuesFromEveryWebService() throws Exception {
         TestCertificate certificate = TestCertificate.create(directory, "server");
-        build(certificate);
+        Shop shop = new Shop(directory.resolve("shop"), certificate, RELEASES, List.of("WebService", "Worker"));
         try (NameServer nameServer = NameServer.start(
                         NameServerConfig.reader()
                                 .flags(secured(certificate, Map.of("dataDir", directory + "/nameserver")))
@@ -84,10 +79,16 @@ class WebServiceAndWorkerTest {
             for (String release : RELEASES) {
                 int port = TestPorts.reserve();
                 services.put(release, "http://127.0.0.1:" + port);
-                start(lab, nameServer, "WebService", release, "--server.port=" + port, "--pharos.health.topics=orders");
-                workers.add(start(
+                shop.start(
                         lab,
-                        nameServer,
+                        nameServer.address(),
+                        "WebService",
+                        release,
+                        "--server.port=" + port,
+                        "--pharos.health.topics=orders");
+                workers.add(shop.start(
+                        lab,
+                        nameServer.address(),
                         "Worker",
                         release,
                         "--worker=" + workerOf(release),
@@ -115,31 +116,6 @@ class WebServiceAndWorkerTest {
                             .isEqualTo(2);
                 }
             }
-        }
-    }
-
-    /** One run of Maven builds all four applications. */
-    private void build(TestCertificate certificate) throws Exception {
-        try (OutsideProject project =
-                new OutsideProject(Path.of("src/test/resources/projects/shop"), directory.resolve("shop"))) {
-            Files.copy(certificate.certificate(), project.directory.resolve("src/resources/ca.pem"));
-            String template = Files.readString(project.directory.resolve("pom.xml"));
-            StringBuilder modules = new StringBuilder();
-            for (String release : RELEASES) {
-                for (String application : List.of("WebService", "Worker")) {
-                    Path module = Files.createDirectory(project.directory.resolve(application + release));
-                    Files.writeString(
-                            module.resolve("pom.xml"),
-                            template.replace("RELEASE", release)
-                                    .replace("APPLICATION", application)
-                                    .replace("<!-- STARTERS -->", application.equals("Worker") ? "" : WEB_STARTERS));
-                    modules.append("<module>").append(module.getFileName()).append("</module>");
-                }
-            }
-            Files.writeString(project.directory.resolve("pom.xml"), """
-                    <project><modelVersion>4.0.0</modelVersion><groupId>com.example</groupId><artifactId>shop</artifactId>
-                    <version>1</version><packaging>pom</packaging><modules>%s</modules></project>""".formatted(modules));
-            project.build("package");
         }
     }
 
@@ -203,16 +179,6 @@ class WebServiceAndWorkerTest {
 
     private static String workerOf(String release) {
         return "boot" + release.charAt(0);
-    }
-
-    private ChildJvm start(Lab lab, NameServer nameServer, String application, String release, String... options) {
-        List<String> arguments = new ArrayList<>(List.of(options));
-        arguments.addAll(List.of(
-                "--pharos.name-server=" + nameServer.address(),
-                "--pharos.access-key=" + application,
-                "--pharos.secret-key=" + SECRET));
-        return lab.springBoot(
-                directory.resolve("shop/" + application + release + "/target/application.jar"), arguments);
     }
 
     private int status(HttpRequest.Builder request) throws IOException, InterruptedException {

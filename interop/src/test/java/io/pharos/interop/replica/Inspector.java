@@ -22,6 +22,7 @@ import io.pharos.base.Clock;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.remoting.TlsClientConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,17 +53,22 @@ final class Inspector implements AutoCloseable {
     }
 
     Inspector(String nameServers, @Nullable Credential credential) {
-        this(nameServers, credential, Duration.ofSeconds(30));
+        this(nameServers, credential, null, Duration.ofSeconds(30));
     }
 
     /** For tests that poll frozen or unreachable servers. They must repeat each request that fails. */
     static Inspector withShortTimeout(String nameServers) {
-        return new Inspector(nameServers, null, Duration.ofSeconds(5));
+        return new Inspector(nameServers, null, null, Duration.ofSeconds(5));
     }
 
-    private Inspector(String nameServers, @Nullable Credential credential, Duration timeout) {
+    static Inspector withTls(String nameServers, Credential credential, TlsClientConfig tls) {
+        return new Inspector(nameServers, credential, tls, Duration.ofSeconds(30));
+    }
+
+    private Inspector(
+            String nameServers, @Nullable Credential credential, @Nullable TlsClientConfig tls, Duration timeout) {
         client = new AdminClient(
-                new AdminConfig(List.of(nameServers.split(";", -1)), timeout, null, credential), Clock.system());
+                new AdminConfig(List.of(nameServers.split(";", -1)), timeout, tls, credential), Clock.system());
     }
 
     static ConditionFactory eventually(String what) {
