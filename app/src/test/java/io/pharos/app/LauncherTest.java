@@ -55,6 +55,23 @@ class LauncherTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"JAVA_OPT, -Xmx512m", "JAVA_OPT_EXT, -Xmx512m", "PHAROS_JAVA_OPTS, -XX:MaxHeapSize=512m"})
+    void aSmallerMaximumReplacesBothSizesOfPharosHeap(String variable, String option) throws Exception {
+        Process process = run(Map.of("SHOW_OPTIONS", "1", "PHAROS_HEAP", "1g", variable, option));
+
+        assertThat(process.inputReader().readLine()).contains(option).doesNotContain("-Xms1g", "-Xmx1g");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"512", "1GB", "1.5g"})
+    void anUnreadableHeapSizeIsRefusedWithItsForm(String size) throws Exception {
+        Process process = run(Map.of("SHOW_OPTIONS", "1", "PHAROS_HEAP", size));
+
+        assertThat(process.waitFor()).isEqualTo(1);
+        assertThat(process.inputReader().readLine()).contains("PHAROS_HEAP=" + size, "such as 512m");
+    }
+
+    @ParameterizedTest
     @CsvSource({"17.0.9, false", "25, true"})
     void passesOnlyOptionsThatTheJdkKnows(String version, boolean knowsUnsafeOption) throws Exception {
         Files.writeString(
