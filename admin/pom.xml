@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-admin</artifactId>
+  <name>Pharos admin client</name>
 
   <dependencies>
     <dependency>

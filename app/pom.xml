@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-app</artifactId>
+  <name>Pharos command line</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-base</artifactId>
+  <name>Pharos base</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-bench</artifactId>
+  <name>Pharos benchmarks</name>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,7 @@
   </parent>
   <artifactId>pharos-bom</artifactId>
   <packaging>pom</packaging>
+  <name>Pharos BOM</name>
   <description>The versions of the Pharos artifacts.</description>
 
   <dependencyManagement>

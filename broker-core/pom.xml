@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-broker-core</artifactId>
+  <name>Pharos broker core</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-broker</artifactId>
+  <name>Pharos broker</name>
 
   <properties>
     <antlr.version>4.13.2</antlr.version>

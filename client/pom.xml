@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-client</artifactId>
+  <name>Pharos Java client</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-console</artifactId>
+  <name>Pharos web console</name>
 
   <properties>
     <!-- Password hashing is many times slower without the optimizing compiler. -->

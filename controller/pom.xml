@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-controller</artifactId>
+  <name>Pharos controller</name>
 
   <dependencies>
     <dependency>

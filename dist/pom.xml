@@ -11,6 +11,7 @@
 
   <artifactId>pharos-dist</artifactId>
   <packaging>pom</packaging>
+  <name>Pharos archive</name>
 
   <dependencies>
     <dependency>

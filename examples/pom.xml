@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-examples</artifactId>
+  <name>Pharos examples</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-grpc</artifactId>
+  <name>Pharos gRPC front end</name>
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-interop</artifactId>
+  <name>Pharos interoperability tests</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-junit</artifactId>
+  <name>Pharos JUnit extension</name>
 
   <dependencies>
     <dependency>

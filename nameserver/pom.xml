@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-nameserver</artifactId>
+  <name>Pharos name server</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-remoting</artifactId>
+  <name>Pharos remoting</name>
 
   <dependencies>
     <dependency>

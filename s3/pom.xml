@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-s3</artifactId>
+  <name>Pharos S3 storage</name>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-server</artifactId>
+  <name>Pharos server base</name>
 
   <dependencies>
     <dependency>

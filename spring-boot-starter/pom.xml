@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-spring-boot-starter</artifactId>
+  <name>Pharos Spring Boot starter</name>
 
   <properties>
     <test.forks>1</test.forks>

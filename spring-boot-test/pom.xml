@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-spring-boot-test</artifactId>
+  <name>Pharos Spring Boot test support</name>
 
   <dependencies>
     <dependency>

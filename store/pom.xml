@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-store</artifactId>
+  <name>Pharos store</name>
 
   <properties>
     <test.jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED</test.jvm.opens>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-suite</artifactId>
+  <name>Pharos test suite</name>
   <description>Runs the tests, and decides which of them run, how often and with which seeds.</description>
 
   <dependencies>

@@ -9,6 +9,7 @@
     <version>${revision}</version>
   </parent>
   <artifactId>pharos-testkit</artifactId>
+  <name>Pharos test kit</name>
 
   <dependencies>
     <dependency>

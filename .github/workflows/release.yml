@@ -22,7 +22,7 @@ jobs:
         run: test -e "target/release/pharos-${GITHUB_REF_NAME#v}.tar.gz"
       - name: Check that a second build has the same checksums
         run: dist/release target/again | diff target/release/SHA256SUMS -
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: pharos-${{ github.ref_name }}
           path: target/release

@@ -19,13 +19,13 @@ jobs:
         with:
           fetch-depth: 0 # The upgrade tests build earlier releases.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: ./verify --all
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: test-reports
           path: "*/target/surefire-reports"

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds a release of the last commit, and uses its files outside the checkout. It runs alone, because it takes much CPU time. */
+/** Builds a release of the last commit, and uses its files outside the checkout. */
 @Tag(Tags.CLUSTER)
 class ReleaseTest {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath();
@@ -63,6 +63,26 @@ class ReleaseTest {
                 .toList();
 
         assertThat(sums).isNotEmpty().allMatch(Files.readString(release.resolve(NAME + ".cdx.json"))::contains);
+    }
+
+    @Test
+    void sbomNamesTheLibrariesThatRatisBundles() {
+        assertThat(release.resolve(NAME + ".cdx.json"))
+                .content()
+                .contains(
+                        "ratis-thirdparty-misc/io.grpc:grpc-core", "ratis-thirdparty-misc/io.netty:netty-codec-http2");
+    }
+
+    @Test
+    void everyPublishedPomHasAName() throws Exception {
+        String archive = NAME + "-maven.tar.gz";
+        long poms = run(release, "tar tzf " + archive + " --wildcards '*.pom'")
+                .lines()
+                .count();
+
+        assertThat(run(release, "tar xzOf " + archive + " --wildcards '*.pom'").lines())
+                .filteredOn(line -> line.startsWith("  <name>Pharos"))
+                .hasSize((int) poms);
     }
 
     @Test
