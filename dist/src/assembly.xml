@@ -27,11 +27,21 @@
       <directory>../examples</directory>
       <outputDirectory>examples</outputDirectory>
       <includes>
+        <include>README.md</include>
+        <include>src/**</include>
+        <include>grpc-node/package.json</include>
+        <include>grpc-node/*.js</include>
         <include>junit/pom.xml</include>
         <include>junit/src/**</include>
         <include>spring-boot/pom.xml</include>
         <include>spring-boot/src/**</include>
       </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../bench/results</directory>
+      <outputDirectory>bench/results</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

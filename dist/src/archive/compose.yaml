@@ -6,9 +6,11 @@ services:
     build: .
     # Clients connect to brokerIP1: use "pharos" for clients in other containers.
     # operatorAllow=* lets everyone who reaches the ports administer the servers. Narrow it before you publish them.
-    command: ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1", "--set", "operatorAllow=*"]
+    # The console starts once it has a user; docs/start/install.md shows how to add one.
+    command: ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1", "--set", "operatorAllow=*", "--console-listen", "0.0.0.0:8080", "--console-users", "console-users"]
     hostname: pharos
     ports:
+      - "127.0.0.1:8080:8080"
       - "127.0.0.1:8081:8081"
       - "127.0.0.1:9876:9876"
       - "127.0.0.1:10909:10909"

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -90,7 +91,9 @@ class AccessCommandsTest {
 
     @Test
     void recipeSecuresARunningClusterWithoutRefusingAnyApplication() throws Exception {
-        List<String> steps = blocks("security.md", "## Secure a cluster");
+        List<String> steps = new ArrayList<>(blocks("security.md", "## Secure a cluster"));
+        // ArchiveTest runs this one, with servers of another user.
+        assertThat(steps.remove(2)).contains("chown");
         assertThat(steps).hasSize(9);
         List<String> brokers = List.of("a", "b");
         for (String broker : brokers) {

@@ -1,11 +1,15 @@
 package io.pharos.dist;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.dist.Installation.Command;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,6 +44,8 @@ class ArchiveTest {
     @Test
     void unitsServeAsANonRootUserAndAStopWithPendingDelaysIsASuccess() throws Exception {
         assertThat(installation.start("id -u").succeed().strip()).isNotEqualTo("0");
+        installation.configure("nameserver.conf");
+        installation.configure("broker.conf");
         Command nameServer = startUnit("nameserver", nameServerPort, "");
         Command broker = startUnit("broker", brokerPort, nameServerOption + " --set brokerIP1=127.0.0.1");
         await().until(() -> installation
@@ -54,16 +60,75 @@ class ArchiveTest {
 
         assertThat(broker.stop()).isEqualTo(4).isIn(successCodes("broker"));
         assertThat(nameServer.stop()).isIn(successCodes("nameserver"));
+        assertThat(installation
+                        .start("find /var/lib/pharos -mindepth 1 -perm /077")
+                        .succeed())
+                .as("what other users can access")
+                .isEmpty();
+    }
+
+    @Test
+    void serviceUserCanReadTheSecretsThatTheSecurityGuideCreates() throws Exception {
+        List<String> blocks = Pattern.compile("(?s)```\\w*\n(.*?) *```")
+                .matcher(Files.readString(installation.file("docs/security/security.md")))
+                .results()
+                .map(block -> block.group(1).stripIndent().strip())
+                .toList();
+        installation.configure("broker.conf");
+
+        installation.runAsAdministrator(String.join(
+                "\n",
+                blocks.get(0),
+                "cat >> /etc/pharos/broker.conf <<'END'",
+                blocks.get(1),
+                blocks.get(3),
+                "END",
+                blocks.get(2)));
+
+        Command broker = startUnit("broker", brokerPort, nameServerOption + " --set brokerIP1=127.0.0.1");
+        assertThat(broker.process().isAlive()).isTrue();
+        assertThat(installation
+                        .start("stat -c %a /etc/pharos/broker.conf /etc/pharos/users.key")
+                        .succeed())
+                .isEqualTo("600\n600\n");
+    }
+
+    @Test
+    void composePublishesTheConsoleOnceItHasAUser() throws Exception {
+        String addUser = installation.value("docs/start/install.md", "docker compose exec pharos pharos console ");
+        Command adding = installation.pharos("console " + addUser.replaceFirst(" +#.*", ""));
+        try (OutputStream password = adding.process().getOutputStream()) {
+            password.write("long-enough\n".getBytes(UTF_8));
+        }
+        adding.succeed();
+        int port = TestPorts.reserve();
+        String command = installation.value("compose.yaml", "command:");
+        assertThat(installation.file("compose.yaml")).content().contains("0.0.0.0:8080", "\"127.0.0.1:8080:8080\"");
+
+        startContainerCommand(command.replace(":8080", ":" + port));
+
+        HttpURLConnection page = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port).toURL().openConnection();
+        assertThat(page.getResponseCode()).isEqualTo(200);
+    }
+
+    @Test
+    void linksOfThePagesStayInsideTheArchive() throws Exception {
+        Pattern link = Pattern.compile("]\\((?!https?:)([^)#]+)");
+        try (Stream<Path> files = Files.walk(installation.file(".").toRealPath())) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                assertThat(link.matcher(Files.readString(page)).results().map(found -> found.group(1)))
+                        .as("dead links in %s", page)
+                        .allMatch(target -> Files.exists(page.resolveSibling(target)));
+            }
+        }
     }
 
     @ParameterizedTest
     @CsvSource({"Dockerfile, CMD", "compose.yaml, command:"})
     void containerCommandServes(String file, String key) throws Exception {
-        String arrays = installation.value("Dockerfile", "ENTRYPOINT ") + installation.value(file, key);
-        Command server = installation
-                .start(arrays.replaceAll("[\\[\\]\",]", "") + " --port " + nameServerPort + " --broker-port "
-                        + brokerPort)
-                .awaitOutput("Ctrl-C stops.");
+        Command server = startContainerCommand(installation.value(file, key));
 
         assertRoundTrip();
 
@@ -149,11 +214,20 @@ class ArchiveTest {
                 .hasLineCount(1);
     }
 
-    private Command startUnit(String server, int port, String options) throws Exception {
-        installation.configure(server + ".conf");
+    private Command startContainerCommand(String array) throws Exception {
+        String arrays = installation.value("Dockerfile", "ENTRYPOINT ") + array;
         return installation
-                .start(unitValue(server, "ExecStart=") + " --listen 127.0.0.1:" + port + " --set metricsPort=0"
-                        + options)
+                .start(arrays.replaceAll("[\\[\\]\",]", "") + " --port " + nameServerPort + " --broker-port "
+                        + brokerPort)
+                .awaitOutput("Ctrl-C stops.");
+    }
+
+    private Command startUnit(String server, int port, String options) throws Exception {
+        return installation
+                .startWithUmask(
+                        unitValue(server, "UMask="),
+                        unitValue(server, "ExecStart=") + " --listen 127.0.0.1:" + port + " --set metricsPort=0"
+                                + options)
                 .awaitOutput("boot success");
     }
 

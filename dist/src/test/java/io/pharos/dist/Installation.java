@@ -18,6 +18,8 @@ final class Installation implements AutoCloseable {
     private static final String NAME = "pharos-" + System.getProperty("pharos.version");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    private static final int NOBODY = 65534;
+
     private final Path root;
     private final Path current;
     private final Path state;
@@ -56,6 +58,9 @@ final class Installation implements AutoCloseable {
     Installation(Path root) throws IOException, InterruptedException {
         this.root = permit(root, "rwxr-xr-x");
         state = permit(Files.createDirectory(root.resolve("state")), "rwxrwxrwx");
+        if (isRoot()) {
+            Files.setAttribute(state, "unix:uid", NOBODY);
+        }
         Path versions = permit(Files.createDirectory(root.resolve("path with spaces")), "rwxr-xr-x");
         Path archive = Path.of("target", NAME + ".tar.gz").toAbsolutePath();
         spawn(List.of("tar", "xzf", archive.toString(), "-C", versions.toString()))
@@ -89,12 +94,30 @@ final class Installation implements AutoCloseable {
 
     /** Starts a command line whose words are separated by spaces. */
     Command start(String line) throws IOException {
-        List<String> words = new ArrayList<>();
-        if (Files.getAttribute(root, "unix:uid").equals(0)) {
-            words.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        return start(List.of(), line);
+    }
+
+    private Command start(List<String> prefix, String line) throws IOException {
+        List<String> words = new ArrayList<>(prefix);
+        if (isRoot()) {
+            words.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"));
         }
         Stream.of(line.split(" +", -1)).map(this::relocate).forEach(words::add);
         return spawn(words);
+    }
+
+    /** Runs a shell script as the user of the test, who stands for root. */
+    void runAsAdministrator(String script) throws IOException, InterruptedException {
+        spawn(List.of("sh", "-ec", relocate(script))).succeed();
+    }
+
+    /** Starts a command line as systemd would, with a file mode mask. */
+    Command startWithUmask(String mask, String line) throws IOException {
+        return start(List.of("sh", "-c", "umask " + mask + "; exec \"$@\"", "sh"), line);
+    }
+
+    private boolean isRoot() throws IOException {
+        return Files.getAttribute(root, "unix:uid").equals(0);
     }
 
     private String relocate(String text) {
