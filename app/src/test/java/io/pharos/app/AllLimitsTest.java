@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.INTEGRATION)
 class AllLimitsTest {
     private static final String TOPIC = "orders";
+    private static final String BATCH_TOPIC = "events";
     private static final int QUEUES = 1_000;
     private static final int LEASED = 3_200;
 
@@ -88,11 +89,14 @@ class AllLimitsTest {
                             .code())
                     .isZero();
             assertThat(all(LEASED, n -> send(n % 4, Map.of()))).isNull();
+            TopicConfig batched = topic(BATCH_TOPIC, 1).withAttributes(Map.of("+queue.type", "BatchCQ"));
+            assertThat(all(1, n -> new CreateTopic(batched, "", null))).isNull();
             Map<String, String> refusals = fill(tables());
 
             assertThat(refusals.remove("pulls")).contains("too many long polls");
             assertThat(refusals.values()).as("%s", refusals).allMatch(remark -> remark.contains("memory budget"));
             assertThat(call(send(0, Map.of())).join().code()).isZero();
+            sendAndReadCompressedBatches();
             broker.kill();
         }
         // The first start replays the log, and the second reads full snapshots.
@@ -108,6 +112,29 @@ class AllLimitsTest {
                 assertThat(broker.stop()).isEqualTo(ServerProcess.ENDED_BY_SIGTERM);
             }
         }
+    }
+
+    /** Decompressed, they would fill what the tables have left of the heap. */
+    private void sendAndReadCompressedBatches() {
+        CompressedBatches batches = new CompressedBatches();
+        assertThat(all(40, n -> batches.next(BATCH_TOPIC, 0, 40, 100_000))).isNull();
+        assertThat(all(
+                        40,
+                        n -> new PullMessage(
+                                false,
+                                group(0, 0),
+                                BATCH_TOPIC,
+                                0,
+                                n * 40L,
+                                32,
+                                PullMessage.SUBSCRIPTION,
+                                0,
+                                0,
+                                "*",
+                                0,
+                                "TAG",
+                                null)))
+                .isNull();
     }
 
     private ServerProcess start() throws IOException {
@@ -284,7 +311,11 @@ class AllLimitsTest {
     }
 
     private static String refusalOf(Command response) {
-        boolean accepted = List.of(ResponseCode.SUCCESS, ResponseCode.PULL_NOT_FOUND, PopCodes.POLLING_TIMEOUT)
+        boolean accepted = List.of(
+                        ResponseCode.SUCCESS,
+                        ResponseCode.PULL_NOT_FOUND,
+                        ResponseCode.PULL_RETRY_IMMEDIATELY,
+                        PopCodes.POLLING_TIMEOUT)
                 .contains(response.code());
         return accepted ? null : String.valueOf(response.remark());
     }

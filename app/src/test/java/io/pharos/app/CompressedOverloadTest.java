@@ -11,14 +11,11 @@ import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
-import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.FrameCodec;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.frame.SerializeType;
-import io.pharos.protocol.internal.message.BodyCodec;
-import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.protocol.route.TopicConfig;
@@ -32,7 +29,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +66,7 @@ class CompressedOverloadTest {
     private final List<Socket> sockets = new ArrayList<>();
     private RemotingClient client;
     private ServerProcess broker;
-    private int ids;
+    private final CompressedBatches batches = new CompressedBatches();
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
@@ -118,7 +114,7 @@ class CompressedOverloadTest {
     void whatIsAcceptedCanBeRead(String type) {
         String topic = create("large", type, "off");
 
-        ok(batch(topic, 0, 400, 100_000));
+        ok(batches.next(topic, 0, 400, 100_000));
 
         assertThat(readAll(topic, 0)).isEqualTo(400);
     }
@@ -127,8 +123,8 @@ class CompressedOverloadTest {
     void whatCouldNotBeReadIsRefused() {
         String topic = create("unreadable", "BatchCQ", "off");
 
-        assertThat(call(batch(topic, 0, 2, 16 * MIB)).join().remark()).contains("frameMaxLength");
-        assertThat(call(batch(topic, 0, 70, MIB)).join().remark()).contains("PHAROS_HEAP");
+        assertThat(call(batches.next(topic, 0, 2, 16 * MIB)).join().remark()).contains("frameMaxLength");
+        assertThat(call(batches.next(topic, 0, 70, MIB)).join().remark()).contains("PHAROS_HEAP");
         assertThat(readAll(topic, 0)).isZero();
     }
 
@@ -148,7 +144,7 @@ class CompressedOverloadTest {
         await().until(() -> metric("pharos_replica_in_sync_slaves") == 1);
 
         List<CompletableFuture<Command>> sends = IntStream.range(0, 280)
-                .mapToObj(i -> call(batch(topic, 0, 100, 10_000)))
+                .mapToObj(i -> call(batches.next(topic, 0, 100, 10_000)))
                 .toList();
         // The requests of a connection are served in order.
         ok(new GetMaxOffset(topic, 0, true));
@@ -195,7 +191,7 @@ class CompressedOverloadTest {
         await().until(() -> metric("pharos_memory_used_bytes", "waiting_" + kind) >= 24 * QUEUES * 500);
 
         for (int queueId = 0; queueId < QUEUES; queueId++) {
-            ok(batch(topic, queueId, 3, MIB));
+            ok(batches.next(topic, queueId, 3, MIB));
         }
 
         for (int queueId = 0; queueId < QUEUES; queueId++) {
@@ -230,37 +226,6 @@ class CompressedOverloadTest {
         Map<String, String> attributes = Map.of("+queue.type", type, "+dedup.window", window);
         ok(new CreateTopic(new TopicConfig(name, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", attributes), "", null));
         return name;
-    }
-
-    private SendMessage batch(String topic, int queueId, int messages, int bodyBytes) {
-        ByteBuffer batch = ByteBuffer.allocate(messages * (bodyBytes + 50));
-        for (int i = 0; i < messages; i++) {
-            byte[] properties = ("UNIQ_KEY\u0001" + ids++ + "\u0002").getBytes(UTF_8);
-            batch.putInt(22 + bodyBytes + properties.length)
-                    .putLong(0)
-                    .putInt(0)
-                    .putInt(bodyBytes);
-            batch.position(batch.position() + bodyBytes)
-                    .putShort((short) properties.length)
-                    .put(properties);
-        }
-        batch.flip();
-        return new SendMessage(
-                SendMessage.Form.BATCH,
-                "p",
-                topic,
-                "TBW102",
-                1,
-                queueId,
-                InnerBatch.FLAGS | BodyCodec.ZSTD,
-                1,
-                0,
-                InnerBatch.describe(messages, batch.remaining()),
-                0,
-                false,
-                null,
-                true,
-                BodyCodec.compress(BodyCodec.ZSTD, batch));
     }
 
     private static PullMessage pull(String topic, int queueId, long offset, int flag) {
