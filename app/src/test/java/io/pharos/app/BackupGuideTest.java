@@ -187,7 +187,7 @@ class BackupGuideTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"west, east", "west, west", "east, west"})
+    @CsvSource({"west, east", "west, west", "east, west", "east, east"})
     void groupWithTwoRegionsIsRestoredInEither(String lastActive, String target) throws Exception {
         url = "file://" + directory.resolve("tier");
         try (RegionRig regions = new RegionRig(
@@ -216,7 +216,7 @@ class BackupGuideTest {
             regions.eventually(remove.replace("east1:9878", regions.east.controller(1)));
             regions.eventually(remove.replace("east1:9878", regions.west.controller(1)));
             regions.start(rig, 2);
-            regions.eventually(asWritten("mirror promote west").replace("west", target) + " --yes");
+            regions.eventually(asWritten("mirror promote west --force").replace("west", target) + " --yes");
             regions.start(other, 2);
 
             sent.addAll(rig.send(rig.awaitHealthy(), "new", 1, 0));
