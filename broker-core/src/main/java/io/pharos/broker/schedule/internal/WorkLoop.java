@@ -73,6 +73,14 @@ public final class WorkLoop implements MasterService {
         }
     }
 
+    /**
+     * Runs all work that is due by the clock, without the wait in which the loop would notice a jump of that clock. Completes
+     * when none is left and its records are applied, and at once if the loop is stopped.
+     */
+    public CompletableFuture<Void> runDue() {
+        return CompletableFuture.allOf(handles.stream().map(Handle::runDue).toArray(CompletableFuture<?>[]::new));
+    }
+
     /** One line for each work whose last step has failed, with the cause. */
     public List<String> failingJobs() {
         return running ? BackgroundJob.failing(handles.stream().map(handle -> handle.job)) : List.of();
@@ -89,6 +97,9 @@ public final class WorkLoop implements MasterService {
         private boolean busy;
         private Scheduler.@Nullable Cancellation timer;
 
+        /** Completes with the result of the next step that begins. Null if nobody waits for one. */
+        private @Nullable CompletableFuture<Long> nextStep;
+
         private Handle(String name, ScheduledWork work) {
             this.name = name;
             this.work = work;
@@ -101,6 +112,18 @@ public final class WorkLoop implements MasterService {
                 dueMillis = millis;
                 schedule();
             }
+        }
+
+        private synchronized CompletableFuture<Void> runDue() {
+            if (!running) {
+                return CompletableFuture.completedFuture(null);
+            }
+            CompletableFuture<Long> step = nextStep == null ? new CompletableFuture<>() : nextStep;
+            nextStep = step;
+            dueMillis = 0;
+            schedule();
+            return step.thenCompose(
+                    next -> next > clock.wallMillis() ? CompletableFuture.completedFuture(null) : runDue());
         }
 
         private void schedule() {
@@ -122,15 +145,23 @@ public final class WorkLoop implements MasterService {
         }
 
         private void run() {
+            CompletableFuture<Long> awaited;
             synchronized (this) {
                 if (busy) {
                     return;
                 }
                 busy = true;
                 dueMillis = ScheduledWork.IDLE;
+                awaited = nextStep;
+                nextStep = null;
             }
             long next = step();
-            var unused = applied.get().whenComplete((done, failure) -> finish(next));
+            var unused = applied.get().whenComplete((done, failure) -> {
+                finish(next);
+                if (awaited != null) {
+                    awaited.complete(next);
+                }
+            });
         }
 
         private long step() {
