@@ -1,0 +1,101 @@
+package io.pharos.app.generated;
+
+import static java.util.Map.entry;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The requests and topic attributes that no step checks. Each entry has a reason or a subject, and its names. */
+final class Exemptions {
+    /** No user sends these, or they do not concern messages, topics or groups. */
+    static final Map<String, String> REQUESTS_THAT_NEED_NO_STEP = Map.ofEntries(
+            entry("Servers send them to each other, and steps see the result.", """
+                    OPEN_REPLICATION FETCH_LOG FETCH_SNAPSHOT FETCH_RECORD RELAY_REQUEST REPLICA_PROOF GET_REGION
+                    QUERY_DATA_VERSION BROKER_HEARTBEAT GET_BROKER_MEMBER_GROUP GET_DECISIONS GET_GRPC_ENDPOINT
+                    """),
+            entry(
+                    "They need a server of Apache RocketMQ, which only the module interop runs.",
+                    "GET_MIGRATION_STATUS TAKE_OVER_GROUP GET_ALL_DELAY_OFFSET"),
+            entry("They report rates, settings or internals, of which the model knows nothing.", """
+                    GET_BROKER_CONFIG GET_NAMESRV_CONFIG GET_BROKER_RUNTIME_INFO VIEW_BROKER_STATS_DATA
+                    GET_BROKER_HA_STATUS GET_BROKER_EPOCH_CACHE GET_SYSTEM_TOPIC_LIST_FROM_BROKER
+                    GET_SYSTEM_TOPIC_LIST_FROM_NS
+                    """),
+            entry("The broker only passes them to a client.", """
+                    GET_CONSUMER_RUNNING_INFO CONSUME_MESSAGE_DIRECTLY GET_CONSUMER_STATUS_FROM_CLIENT
+                    INVOKE_BROKER_TO_GET_CONSUMER_STATUS
+                    """));
+
+    /** These are gaps. */
+    static final Map<String, String> REQUESTS_WITHOUT_A_STEP_YET = Map.ofEntries(
+            entry("Other forms of requests that have a step", """
+                    SEND_MESSAGE BATCH_ACK_MESSAGE NOTIFICATION UPDATE_AND_CREATE_TOPIC_LIST
+                    UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST REGISTER_TOPIC_IN_NAMESRV
+                    """),
+            entry("Further views of topics and messages", """
+                    GET_MIN_OFFSET GET_EARLIEST_MSG_STORETIME VIEW_MESSAGE_BY_ID QUERY_CONSUME_QUEUE GET_TOPIC_CONFIG
+                    GET_DEDUP_WINDOW TRACE_MESSAGE
+                    """),
+            entry("Further views of groups", """
+                    QUERY_TOPIC_CONSUME_BY_WHO QUERY_CONSUME_TIME_SPAN QUERY_CORRECTION_OFFSET
+                    GET_BROKER_CONSUME_STATS QUERY_TOPICS_BY_CONSUMER QUERY_SUBSCRIPTION_BY_CONSUMER
+                    GET_SUBSCRIPTIONGROUP_CONFIG
+                    """),
+            entry("Further views of routes", """
+                    GET_ALL_TOPIC_LIST_FROM_NAMESERVER GET_TOPICS_BY_CLUSTER GET_UNIT_TOPIC_LIST
+                    GET_HAS_UNIT_SUB_TOPIC_LIST GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST GET_DIVERGENCE EXPLAIN_ROUTE
+                    WATCH_ROUTES UNWATCH_ROUTES
+                    """),
+            entry("Members, rebalances and queue locks", """
+                    GET_CONSUMER_LIST_BY_GROUP NOTIFY_CONSUMER_IDS_CHANGED LOCK_BATCH_MQ UNLOCK_BATCH_MQ
+                    GET_CONSUMER_CONNECTION_LIST GET_PRODUCER_CONNECTION_LIST GET_ALL_PRODUCER_INFO QUERY_ASSIGNMENT
+                    SET_MESSAGE_REQUEST_MODE GET_ALL_MESSAGE_REQUEST_MODE
+                    """),
+            entry("Filters", "CHECK_CLIENT_CONFIG"),
+            entry("Transaction checks", "CHECK_TRANSACTION_STATE RESUME_CHECK_HALF_MESSAGE"),
+            entry("Replies", "SEND_REPLY_MESSAGE SEND_REPLY_MESSAGE_V2 PUSH_REPLY_MESSAGE_TO_CLIENT"),
+            entry("Changes of settings", """
+                    UPDATE_BROKER_CONFIG UPDATE_NAMESRV_CONFIG PUT_KV_CONFIG GET_KV_CONFIG DELETE_KV_CONFIG
+                    GET_KVLIST_BY_NAMESPACE
+                    """),
+            entry("Drains and fences", """
+                    SKIP_DELAYED_MESSAGES LIST_TIMERS REMOVE_TIMERS SET_FENCE LIFT_FENCE LIST_FENCES
+                    WIPE_WRITE_PERM_OF_BROKER ADD_WRITE_PERM_OF_BROKER
+                    """),
+            entry("Retention and the second tier", """
+                    CLEAN_EXPIRED_CONSUMEQUEUE CLEAN_UNUSED_TOPIC DELETE_EXPIRED_COMMITLOG GET_STORAGE_STATUS
+                    VERIFY_TIER
+                    """),
+            entry("Quotas", """
+                    SET_QUOTA DELETE_QUOTA LIST_QUOTAS UPDATE_COLD_DATA_FLOW_CTR_CONFIG
+                    REMOVE_COLD_DATA_FLOW_CTR_CONFIG GET_COLD_DATA_FLOW_CTR_INFO
+                    """),
+            entry("gRPC", "GRPC_ROUTE_CALL GRPC_PRODUCER_CALL GRPC_CONSUMER_CALL FORWARD_REQUEST"),
+            entry("Lite topics", """
+                    POP_LITE_MESSAGE AWAIT_LITE_MESSAGE LITE_SUBSCRIPTION_CTL NOTIFY_UNSUBSCRIBE_LITE
+                    GET_BROKER_LITE_INFO GET_PARENT_TOPIC_INFO GET_LITE_TOPIC_INFO GET_LITE_CLIENT_INFO
+                    GET_LITE_GROUP_INFO TRIGGER_LITE_DISPATCH LIST_LITE_TOPICS RESET_LITE_OFFSET
+                    """),
+            entry("Users and rights", """
+                    AUTH_CREATE_USER AUTH_UPDATE_USER AUTH_DELETE_USER AUTH_GET_USER AUTH_LIST_USER AUTH_CREATE_ACL
+                    AUTH_UPDATE_ACL AUTH_DELETE_ACL AUTH_GET_ACL AUTH_LIST_ACL LIST_USERS ADD_USER ROTATE_SECRET
+                    CHECK_ACCESS LIST_DENIALS AUTHORIZE_CHANGE UPDATE_AND_GET_GROUP_FORBIDDEN
+                    """),
+            entry("The messages that a lost region has saved", "REMOVE_STANDBY READ_SAVED_TAIL DELETE_SAVED_TAIL"));
+
+    static final Map<String, String> ATTRIBUTES_THAT_NEED_NO_STEP =
+            Map.of("Its only value is the default.", "cleanup.policy");
+
+    /** These are gaps. */
+    static final Map<String, String> ATTRIBUTES_WITHOUT_A_STEP_YET =
+            Map.of("Priority and lite topics", "message.type lite.topic.expiration", "Retention", "reserve.time");
+
+    private Exemptions() {}
+
+    static List<String> names(Map<String, String> table) {
+        return table.values().stream()
+                .flatMap(names -> Stream.of(names.strip().split("\\s+", -1)))
+                .toList();
+    }
+}

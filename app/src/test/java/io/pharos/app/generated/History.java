@@ -1,0 +1,111 @@
+package io.pharos.app.generated;
+
+import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.model.Group;
+import io.pharos.app.generated.model.Model;
+import io.pharos.app.generated.model.Queue;
+import io.pharos.app.generated.step.GroupSteps.Reset;
+import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.PopSteps.WhilePopWaits;
+import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps.CreateTopic;
+import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The steps that a run has taken. The last one is still in progress, or has failed. */
+record History(Topology topology, Model model, List<Step> steps) {
+    Step last() {
+        return steps.get(steps.size() - 1);
+    }
+
+    /** Whether two steps can concern the same topic and the same group. */
+    static boolean meet(Step one, Step other) {
+        return mayBeEqual(one.topic(), other.topic()) && mayBeEqual(one.group(), other.group());
+    }
+
+    private static boolean mayBeEqual(String one, String other) {
+        return one == null || other == null || one.equals(other);
+    }
+
+    /** Whether such steps have happened in this order, each of which meets the last step. */
+    @SafeVarargs
+    final boolean has(Predicate<Step>... sequence) {
+        int found = 0;
+        for (Step step : steps.stream().flatMap(History::parts).toList()) {
+            if (found < sequence.length && meet(step, last()) && sequence[found].test(step)) {
+                found++;
+            }
+        }
+        return found == sequence.length;
+    }
+
+    /** Whether such a step has happened, with any names. */
+    boolean hasAnywhere(Predicate<Step> wanted) {
+        return steps.stream().anyMatch(wanted);
+    }
+
+    boolean hasTwoLosses() {
+        return steps.stream().filter(LoseMessages.class::isInstance).count() > 1;
+    }
+
+    boolean isPolling() {
+        return group().application().polling();
+    }
+
+    private static Stream<Step> parts(Step step) {
+        return step instanceof WhilePopWaits waits ? Stream.of(step, waits.meanwhile(), step) : Stream.of(step);
+    }
+
+    static Predicate<Step> any(Class<?>... types) {
+        return step -> Stream.of(types).anyMatch(type -> type.isInstance(step));
+    }
+
+    /** The group of the last step. */
+    Group group() {
+        return model.group(last().group());
+    }
+
+    /** The queues that the last step can concern. */
+    Stream<Queue> queues() {
+        return model.topics().stream()
+                .filter(topic -> mayBeEqual(topic.name(), last().topic()))
+                .flatMap(topic -> topic.queues().stream());
+    }
+
+    /** Whether a consumer of the last step's group still has an offset from a deleted topic or from lost messages. */
+    boolean hasStaleConsumer() {
+        return queues().anyMatch(
+                        queue -> group().members().values().stream().anyMatch(member -> member.isDoubted(queue.ref())));
+    }
+
+    /** Whether a group was reset in a topic that had fewer queues than before. */
+    boolean hasResetAfterRemoval() {
+        Map<String, Integer> most = new HashMap<>();
+        Map<String, Integer> now = new HashMap<>();
+        for (Step step : steps.stream().flatMap(History::parts).toList()) {
+            if (step instanceof CreateTopic create) {
+                most.put(step.topic(), create.settings().queues());
+                now.put(step.topic(), create.settings().queues());
+            } else if (step instanceof ResizeTopic resize) {
+                most.merge(step.topic(), resize.queues(), Math::max);
+                now.put(step.topic(), resize.queues());
+            } else if (step instanceof Reset
+                    && now.get(step.topic()) < most.get(step.topic())
+                    && mayBeEqual(step.topic(), last().topic())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a queue that has left the route has messages. */
+    boolean hasRemovedMessages() {
+        return model.topics().stream()
+                .anyMatch(
+                        topic -> topic.queues().stream().anyMatch(queue -> queue.end() > 0 && !topic.isRouted(queue)));
+    }
+}

@@ -1,0 +1,72 @@
+package io.pharos.app.generated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.app.generated.cluster.Patience;
+import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.model.Group;
+import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Topic;
+import io.pharos.app.generated.step.GroupSteps.CreateGroup;
+import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.PopSteps.Acknowledge;
+import io.pharos.app.generated.step.PopSteps.Pop;
+import io.pharos.app.generated.step.ProducerSteps.SendDelayed;
+import io.pharos.app.generated.step.ProducerSteps.SendHalf;
+import io.pharos.app.generated.step.ProducerSteps.SendSingly;
+import io.pharos.app.generated.step.ProducerSteps.SendTimed;
+import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps.CreateTopic;
+import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+
+/** Shrunk programs that once disagreed with the manual. */
+final class Regressions {
+    private static final QueueRef QUEUE = new QueueRef("orders", "a", 1);
+    private static final Step CREATE_TOPIC = new CreateTopic("orders", new Topic.Settings(2, false, 0));
+    private static final Step CREATE_GROUP = new CreateGroup("billing", new Group.Application(false, false), 1);
+
+    private static final Map<String, Program> ALL = Map.of(
+            "waiting messages of a removed queue arrive in a remaining one",
+            single(
+                    new SendHalf(QUEUE),
+                    new SendTimed(QUEUE, 2),
+                    new SendDelayed(QUEUE, 1),
+                    new ResizeTopic("orders", 1)),
+            "a commit of the current offset keeps the receipts",
+            single(
+                    new SendSingly(QUEUE, 2),
+                    new Pop("billing", QUEUE, false, 1, false),
+                    new SetOffset("billing", QUEUE, 0),
+                    new Pop("billing", QUEUE, false, 32, false),
+                    new Acknowledge("billing", 1)));
+
+    private Regressions() {}
+
+    private static Program single(Step... steps) {
+        return new Program(
+                Topology.SINGLE,
+                Program.SMALL_FILES,
+                Stream.concat(Stream.of(CREATE_TOPIC, CREATE_GROUP), Stream.of(steps))
+                        .toList());
+    }
+
+    /** A test for each program on these topologies. Not even a known disagreement may occur. */
+    static Stream<DynamicTest> tests(Path directory, Topology... topologies) {
+        return new TreeMap<>(ALL)
+                .entrySet().stream()
+                        .filter(entry ->
+                                List.of(topologies).contains(entry.getValue().topology()))
+                        .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
+                            Run run = Run.of(entry.getValue(), directory, Patience.LONG);
+                            assertThat(run.disagreement())
+                                    .as("%s", run.report())
+                                    .isNull();
+                        }));
+    }
+}

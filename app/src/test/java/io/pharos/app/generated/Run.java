@@ -1,0 +1,87 @@
+package io.pharos.app.generated;
+
+import io.pharos.app.generated.cluster.Cluster;
+import io.pharos.app.generated.model.Disagreement;
+import io.pharos.app.generated.model.Model;
+import io.pharos.app.generated.model.Rule;
+import io.pharos.app.generated.step.FinalSteps;
+import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.World;
+import io.pharos.base.Clock;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One execution of a program on new servers, up to its first disagreement.
+ *
+ * @param transcript a line for each step that was taken, with what it has observed
+ * @param disagreement null if the product has kept every promise
+ */
+record Run(History history, List<String> transcript, Disagreement disagreement) {
+    /** Enough for a view that is expected to be wrong. If it was only late, the run ends early and nothing fails. */
+    static final Duration SHORT_PATIENCE = Duration.ofMillis(300);
+
+    /** {@code patience} is how long a view may be wrong, unless a known disagreement explains that. */
+    static Run of(Program program, Path directory, Duration patience) {
+        Model model = new Model(Clock.system().wallMillis());
+        History history = new History(program.topology(), model, new ArrayList<>());
+        List<String> transcript = new ArrayList<>();
+        Cluster cluster = program.topology().start(directory.resolve("servers"), program.settings(), model::now);
+        Function<Rule, Duration> patienceFor =
+                rule -> KnownDisagreement.explaining(rule, history).isPresent() ? SHORT_PATIENCE : patience;
+        try (World world = new World(model, cluster, patienceFor)) {
+            for (Step step : Stream.concat(program.steps().stream(), FinalSteps.all().stream())
+                    .toList()) {
+                if (step.isPossible(world)) {
+                    history.steps().add(step);
+                    Disagreement found = take(step, world);
+                    List<String> notes = world.takeNotes();
+                    transcript.add(step.sentence() + "." + (notes.isEmpty() ? "" : "  -> " + String.join(" ", notes)));
+                    if (found != null) {
+                        return new Run(history, transcript, found);
+                    }
+                }
+            }
+        }
+        return new Run(history, transcript, null);
+    }
+
+    private static Disagreement take(Step step, World world) {
+        try {
+            world.run(step);
+            return null;
+        } catch (Disagreement found) {
+            return found;
+        } catch (RuntimeException failure) {
+            Disagreement found = Rule.REQUEST.broken(failure.toString());
+            found.initCause(failure);
+            return found;
+        }
+    }
+
+    /** Empty also without a disagreement. */
+    Optional<KnownDisagreement> known() {
+        return disagreement == null ? Optional.empty() : KnownDisagreement.explaining(disagreement.rule(), history);
+    }
+
+    boolean failsLike(Run other) {
+        return disagreement != null
+                && disagreement.rule() == other.disagreement.rule()
+                && known().equals(other.known());
+    }
+
+    /** The steps in sentences, and what was wrong in the last one. */
+    String report() {
+        return IntStream.range(0, transcript.size())
+                        .mapToObj(index -> "%3d. %s%n".formatted(index + 1, transcript.get(index)))
+                        .collect(Collectors.joining())
+                + (disagreement == null ? "No disagreement." : disagreement.getMessage());
+    }
+}

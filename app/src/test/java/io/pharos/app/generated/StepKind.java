@@ -1,0 +1,30 @@
+package io.pharos.app.generated;
+
+import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.step.Step;
+import io.pharos.protocol.frame.RequestSpec;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * One kind of step: where it can run, how it is drawn, and which requests it stands for.
+ *
+ * @param weight its share of the steps, before a program changes it
+ * @param requests those whose response or effect it checks, also through the code of a command
+ */
+record StepKind(
+        Class<? extends Step> type,
+        int weight,
+        Set<Topology> topologies,
+        Function<Dice, ? extends Step> draw,
+        List<RequestSpec<?>> requests) {
+    static <S extends Step> StepKind kind(
+            Class<S> type, int weight, Function<Dice, S> draw, RequestSpec<?>... requests) {
+        return new StepKind(type, weight, Set.of(Topology.values()), draw, List.of(requests));
+    }
+
+    StepKind only(Topology... where) {
+        return new StepKind(type, weight, Set.of(where), draw, requests);
+    }
+}

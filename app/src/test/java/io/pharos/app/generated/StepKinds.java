@@ -1,0 +1,262 @@
+package io.pharos.app.generated;
+
+import static io.pharos.app.generated.StepKind.kind;
+
+import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.step.GroupSteps.CopyOffsets;
+import io.pharos.app.generated.step.GroupSteps.CreateGroup;
+import io.pharos.app.generated.step.GroupSteps.DeleteGroup;
+import io.pharos.app.generated.step.GroupSteps.Resend;
+import io.pharos.app.generated.step.GroupSteps.Reset;
+import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
+import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.MachineSteps.Advance;
+import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.MachineSteps.MoveMaster;
+import io.pharos.app.generated.step.MachineSteps.Restart;
+import io.pharos.app.generated.step.MachineSteps.StartBroker;
+import io.pharos.app.generated.step.MachineSteps.StopBroker;
+import io.pharos.app.generated.step.PopSteps.Acknowledge;
+import io.pharos.app.generated.step.PopSteps.Pop;
+import io.pharos.app.generated.step.PopSteps.Postpone;
+import io.pharos.app.generated.step.PopSteps.WhilePopWaits;
+import io.pharos.app.generated.step.ProducerSteps.Decide;
+import io.pharos.app.generated.step.ProducerSteps.Recall;
+import io.pharos.app.generated.step.ProducerSteps.RepeatSend;
+import io.pharos.app.generated.step.ProducerSteps.SendBatch;
+import io.pharos.app.generated.step.ProducerSteps.SendDelayed;
+import io.pharos.app.generated.step.ProducerSteps.SendHalf;
+import io.pharos.app.generated.step.ProducerSteps.SendSingly;
+import io.pharos.app.generated.step.ProducerSteps.SendTimed;
+import io.pharos.app.generated.step.ProducerSteps.SendWithKey;
+import io.pharos.app.generated.step.PullSteps.CommitLate;
+import io.pharos.app.generated.step.PullSteps.Fail;
+import io.pharos.app.generated.step.PullSteps.Pull;
+import io.pharos.app.generated.step.PullSteps.PullRetries;
+import io.pharos.app.generated.step.PullSteps.Seek;
+import io.pharos.app.generated.step.PullSteps.StopConsumer;
+import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps.CreateTopic;
+import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
+import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
+import io.pharos.app.generated.step.TopicSteps.SetDedupWindow;
+import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
+import io.pharos.app.generated.step.ViewSteps.DescribeTopic;
+import io.pharos.app.generated.step.ViewSteps.FindMessage;
+import io.pharos.app.generated.step.ViewSteps.ListDeadLetters;
+import io.pharos.app.generated.step.ViewSteps.ListOpenTransactions;
+import io.pharos.app.generated.step.ViewSteps.Peek;
+import io.pharos.app.generated.step.ViewSteps.QueryOffset;
+import io.pharos.app.generated.step.ViewSteps.RunDoctor;
+import io.pharos.app.generated.step.World;
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.CloneGroupOffset;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.EndTransaction;
+import io.pharos.protocol.broker.GetAllConsumerOffset;
+import io.pharos.protocol.broker.GetAllGroupConfig;
+import io.pharos.protocol.broker.GetAllTopicConfig;
+import io.pharos.protocol.broker.GetConsumeStats;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.GetTopicStatsInfo;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
+import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PollingInfo;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.QueryMessage;
+import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.broker.SearchOffsetByTimestamp;
+import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.broker.UnregisterClient;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.extension.FindWaitingMessages;
+import io.pharos.protocol.extension.ListTransactions;
+import io.pharos.protocol.extension.ResolveTransaction;
+import io.pharos.protocol.internal.mirror.GetMirrorStatus;
+import io.pharos.protocol.internal.mirror.SwitchRegion;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.namesrv.UnregisterBroker;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** All steps that programs are made of. A feature adds its own here. */
+final class StepKinds {
+    static final List<StepKind> ALL = Stream.of(producers(), consumers(), operators(), machines(), views())
+            .flatMap(List::stream)
+            .toList();
+
+    private StepKinds() {}
+
+    private static List<StepKind> producers() {
+        return List.of(
+                kind(SendSingly.class, 24, dice -> new SendSingly(dice.queue(), dice.between(1, 4)), SendMessage.SHORT),
+                kind(SendBatch.class, 8, dice -> new SendBatch(dice.queue(), dice.between(2, 6)), SendMessage.BATCH),
+                kind(SendWithKey.class, 6, dice -> new SendWithKey(dice.queue(), "k" + dice.between(1, 2))),
+                kind(SendDelayed.class, 6, dice -> new SendDelayed(dice.queue(), dice.between(1, 3))),
+                kind(SendTimed.class, 6, dice -> new SendTimed(dice.queue(), dice.between(1, 8))),
+                kind(SendHalf.class, 6, dice -> new SendHalf(dice.queue()), ResolveTransaction.SPEC),
+                kind(RepeatSend.class, 6, dice -> new RepeatSend(dice.age())),
+                kind(Recall.class, 4, dice -> new Recall(dice.age()), RecallMessage.SPEC),
+                kind(Decide.class, 6, dice -> new Decide(dice.age(), dice.chance(70)), EndTransaction.SPEC));
+    }
+
+    private static List<StepKind> consumers() {
+        return List.of(
+                kind(
+                        Pull.class,
+                        20,
+                        dice -> new Pull(
+                                dice.group(), dice.member(), dice.queue(), dice.oneOf(1, 3, 32), dice.chance(60)),
+                        PullMessage.SPEC,
+                        PullMessage.LITE,
+                        HeartBeat.SPEC,
+                        GetMaxOffset.SPEC),
+                kind(
+                        CommitLate.class,
+                        6,
+                        dice -> new CommitLate(dice.group(), dice.member(), dice.queue()),
+                        UpdateConsumerOffset.SPEC),
+                kind(Seek.class, 4, dice -> new Seek(dice.group(), dice.member(), dice.queue(), dice.percent())),
+                kind(
+                        StopConsumer.class,
+                        4,
+                        dice -> new StopConsumer(dice.group(), dice.member()),
+                        UnregisterClient.SPEC),
+                kind(Fail.class, 10, dice -> new Fail(dice.group(), dice.age(), dice.chance(30)), SendBack.SPEC),
+                kind(PullRetries.class, 6, dice -> new PullRetries(dice.group())),
+                kind(Pop.class, 16, StepKinds::pop, PopMessage.SPEC),
+                kind(Acknowledge.class, 8, dice -> new Acknowledge(dice.group(), dice.age()), AckMessage.SPEC),
+                kind(
+                        Postpone.class,
+                        6,
+                        dice -> new Postpone(dice.group(), dice.age(), dice.oneOf(1, 5), dice.flip()),
+                        ChangeInvisibleTime.SPEC),
+                kind(WhilePopWaits.class, 3, StepKinds::whilePopWaits, PollingInfo.SPEC));
+    }
+
+    /** A small pop of all queues would take them in an order that depends on the real time, and could not be replayed. */
+    private static Pop pop(Dice dice) {
+        boolean allQueues = dice.chance(30);
+        return new Pop(dice.group(), dice.queue(), allQueues, allQueues ? 32 : dice.oneOf(1, 3, 32), dice.chance(40));
+    }
+
+    private static WhilePopWaits whilePopWaits(Dice dice) {
+        String group = dice.group();
+        QueueRef queue = dice.queue();
+        Step meanwhile = dice.any(List.of(
+                new SendBatch(queue, 3),
+                new Decide(dice.age(), true),
+                new Reset(group, queue.topic(), Reset.Target.EARLIEST),
+                new SetOffset(group, queue, dice.percent()),
+                new CopyOffsets(dice.otherGroup(group), group, queue.topic())));
+        return new WhilePopWaits(group, queue, meanwhile);
+    }
+
+    private static List<StepKind> operators() {
+        return List.of(
+                kind(
+                        CreateTopic.class,
+                        1,
+                        dice -> createTopic(dice, dice.topic()),
+                        io.pharos.protocol.broker.CreateTopic.SPEC),
+                kind(ExtendTopic.class, 12, dice -> new ExtendTopic(dice.topic(), dice.chance(90)))
+                        .only(Topology.TWO_GROUPS),
+                kind(ResizeTopic.class, 3, dice -> new ResizeTopic(dice.topic(), dice.between(1, 4))),
+                kind(SetDedupWindow.class, 2, dice -> new SetDedupWindow(dice.topic(), dice.oneOf(0, 3, 10))),
+                kind(
+                        DeleteTopic.class,
+                        3,
+                        dice -> new DeleteTopic(dice.topic()),
+                        DeleteTopicInBroker.SPEC,
+                        io.pharos.protocol.namesrv.DeleteTopic.SPEC),
+                kind(
+                        CreateGroup.class,
+                        1,
+                        dice -> createGroup(dice, dice.group()),
+                        io.pharos.protocol.broker.CreateGroup.SPEC),
+                kind(SetMaxRetries.class, 2, dice -> new SetMaxRetries(dice.group(), dice.between(0, 2))),
+                kind(
+                        DeleteGroup.class,
+                        2,
+                        dice -> new DeleteGroup(dice.group()),
+                        io.pharos.protocol.broker.DeleteGroup.SPEC),
+                kind(
+                        Reset.class,
+                        5,
+                        dice -> new Reset(dice.group(), dice.topic(), dice.any(List.of(Reset.Target.values()))),
+                        InvokeBrokerToResetOffset.SPEC,
+                        SearchOffsetByTimestamp.SPEC),
+                kind(CopyOffsets.class, 4, StepKinds::copyOffsets, CloneGroupOffset.SPEC),
+                kind(SetOffset.class, 4, dice -> new SetOffset(dice.group(), dice.queue(), dice.percent())),
+                kind(Resend.class, 5, dice -> new Resend(dice.group())));
+    }
+
+    static CreateTopic createTopic(Dice dice, String topic) {
+        return new CreateTopic(topic, dice.topicSettings());
+    }
+
+    static CreateGroup createGroup(Dice dice, String group) {
+        return new CreateGroup(group, dice.application(), dice.between(0, 2));
+    }
+
+    private static CopyOffsets copyOffsets(Dice dice) {
+        String group = dice.any(World.GROUPS);
+        return new CopyOffsets(dice.otherGroup(group), group, dice.topic());
+    }
+
+    private static List<StepKind> machines() {
+        return List.of(
+                kind(Advance.class, 10, dice -> new Advance(dice.oneOf(1, 2, 5))),
+                kind(Restart.class, 2, dice -> new Restart(dice.broker(), dice.flip()), RegisterBroker.SPEC),
+                kind(MoveMaster.class, 3, dice -> new MoveMaster(), SwitchRegion.SPEC, GetMirrorStatus.SPEC)
+                        .only(Topology.ELECTED, Topology.TWO_REGIONS),
+                kind(StartBroker.class, 10, dice -> new StartBroker("b")).only(Topology.TWO_GROUPS),
+                kind(StopBroker.class, 2, dice -> new StopBroker("b"), UnregisterBroker.SPEC)
+                        .only(Topology.TWO_GROUPS),
+                kind(LoseMessages.class, 2, dice -> new LoseMessages(dice.group(), dice.queue(), dice.between(1, 3)))
+                        .only(Topology.SINGLE, Topology.TWO_REGIONS));
+    }
+
+    private static List<StepKind> views() {
+        return List.of(
+                kind(
+                        DescribeTopic.class,
+                        3,
+                        dice -> new DescribeTopic(dice.topic()),
+                        GetAllTopicConfig.SPEC,
+                        GetTopicStatsInfo.SPEC,
+                        GetRouteInfo.SPEC,
+                        GetBrokerClusterInfo.SPEC),
+                kind(
+                        DescribeGroup.class,
+                        8,
+                        dice -> new DescribeGroup(dice.group()),
+                        GetAllConsumerOffset.SPEC,
+                        GetConsumeStats.SPEC,
+                        GetAllGroupConfig.SPEC),
+                kind(
+                        QueryOffset.class,
+                        6,
+                        dice -> new QueryOffset(dice.group(), dice.queue()),
+                        QueryConsumerOffset.SPEC),
+                kind(Peek.class, 4, dice -> new Peek(dice.group(), dice.queue()), PeekMessage.SPEC),
+                kind(
+                        FindMessage.class,
+                        4,
+                        dice -> new FindMessage(dice.topic(), dice.age()),
+                        QueryMessage.SPEC,
+                        FindWaitingMessages.SPEC),
+                kind(ListDeadLetters.class, 2, dice -> new ListDeadLetters(dice.group())),
+                kind(ListOpenTransactions.class, 2, dice -> new ListOpenTransactions(), ListTransactions.SPEC),
+                kind(RunDoctor.class, 1, dice -> new RunDoctor()));
+    }
+}

@@ -1,0 +1,94 @@
+package io.pharos.app.generated.client;
+
+import io.pharos.app.generated.cluster.Patience;
+import io.pharos.app.generated.model.Delivery;
+import io.pharos.app.generated.model.Model;
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PollingInfo;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopReceipt;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The requests of a consumer that pops from one broker group. */
+public record RawPopConsumer(Wire wire, String group, String topic, String broker) {
+    /** The queue id that stands for all queues. */
+    public static final int ALL_QUEUES = -1;
+
+    public List<Delivery> pop(int queueId, int max, int invisibleMinutes) {
+        return deliveries(wire.call(broker, request(queueId, max, invisibleMinutes, 0), PopCodes.POLLING_TIMEOUT));
+    }
+
+    /** Begins a long poll for one message, and returns when the broker holds it or has responded. */
+    public CompletableFuture<List<Delivery>> poll(int queueId, int invisibleMinutes) {
+        PopMessage request = request(queueId, 1, invisibleMinutes, Patience.LONG.toMillis());
+        CompletableFuture<Command> response = wire.begin(broker, request);
+        Patience.until(
+                "the pop waits",
+                () -> response.isDone()
+                        || !wire.call(broker, new PollingInfo(group, topic, queueId))
+                                .ext()
+                                .equals(PollingInfo.answer(0)));
+        return response.thenApply(done -> deliveries(Wire.checked(request, done, PopCodes.POLLING_TIMEOUT)));
+    }
+
+    private PopMessage request(int queueId, int max, int invisibleMinutes, long pollMillis) {
+        return new PopMessage(
+                group,
+                topic,
+                queueId,
+                max,
+                Model.minutes(invisibleMinutes),
+                pollMillis,
+                0,
+                true,
+                Subscription.TAG,
+                "*",
+                false,
+                null);
+    }
+
+    /** In the order of their queues, because the queue with which a pop begins depends on the real time. */
+    private List<Delivery> deliveries(Command response) {
+        return Messages.deliveries(
+                        broker,
+                        response,
+                        record -> PopMessage.Answer.from(response.ext())
+                                .receipt(record, broker)
+                                .text())
+                .stream()
+                .sorted(Comparator.comparing(delivery -> delivery.queue().toString()))
+                .toList();
+    }
+
+    public List<Delivery> peek(int queueId) {
+        PeekMessage request = new PeekMessage(group, topic, queueId, PopMessage.MAX_MESSAGES);
+        return Messages.deliveries(broker, wire.call(broker, request, ResponseCode.PULL_NOT_FOUND), record -> "");
+    }
+
+    /** Returns whether the broker has accepted the receipt. */
+    public boolean acknowledge(Delivery delivery) {
+        return accepts(ackOf(delivery));
+    }
+
+    /** Returns whether the broker has accepted the receipt. */
+    public boolean changeInvisibleTime(Delivery delivery, int minutes, boolean suspend) {
+        return accepts(new ChangeInvisibleTime(ackOf(delivery), Model.minutes(minutes), suspend));
+    }
+
+    private AckMessage ackOf(Delivery delivery) {
+        return AckMessage.of(group, topic, PopReceipt.parse(delivery.handle()));
+    }
+
+    private boolean accepts(Request request) {
+        return wire.call(broker, request, PopCodes.NO_MESSAGE).code() == ResponseCode.SUCCESS;
+    }
+}

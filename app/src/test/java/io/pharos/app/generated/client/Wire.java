@@ -1,0 +1,100 @@
+package io.pharos.app.generated.client;
+
+import io.pharos.app.generated.cluster.Cluster;
+import io.pharos.app.generated.cluster.Patience;
+import io.pharos.app.generated.model.Rule;
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.RemotingClient;
+import io.pharos.remoting.RemotingClientConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** The connections of one client to the masters. */
+public final class Wire implements AutoCloseable {
+    private final Cluster cluster;
+    private final RemotingClient client;
+    private final Set<String> addresses = new HashSet<>();
+
+    public Wire(Cluster cluster, Scheduler timer) {
+        this.cluster = cluster;
+        RemotingClientConfig usual = RemotingClientConfig.DEFAULT;
+        RemotingClientConfig config = new RemotingClientConfig(
+                Patience.LONG,
+                1,
+                usual.frameLimit(),
+                usual.maxOutstandingCalls(),
+                usual.maxQueuedBytes(),
+                usual.serializeType(),
+                null);
+        try {
+            client = new RemotingClient("generated", config, Clock.system(), timer);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** A refusal without an effect, after which a client tries again. */
+    private static final class Busy extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Busy(String remark) {
+            super("the broker stays busy: " + remark);
+        }
+    }
+
+    CompletableFuture<Command> begin(String broker, Request request) {
+        return beginAt(cluster.masterAddress(broker), request);
+    }
+
+    private CompletableFuture<Command> beginAt(String address, Request request) {
+        addresses.add(address);
+        return client.call(address, request, Patience.LONG.multipliedBy(2));
+    }
+
+    /** Returns a response that is a success or has one of these codes. */
+    Command call(String broker, Request request, int... permitted) {
+        return callAt(cluster.masterAddress(broker), request, permitted);
+    }
+
+    Command callAt(String address, Request request, int... permitted) {
+        return Patience.retry(failure -> failure instanceof Busy ? Patience.LONG : Duration.ZERO, () -> {
+            Command response = beginAt(address, request).join();
+            if (response.code() == ResponseCode.SYSTEM_BUSY || response.code() == ResponseCode.SERVICE_NOT_AVAILABLE) {
+                throw new Busy(response.remark());
+            }
+            return checked(request, response, permitted);
+        });
+    }
+
+    static Command checked(Request request, Command response, int... permitted) {
+        Rule.REQUEST.check(
+                response.code() == ResponseCode.SUCCESS
+                        || IntStream.of(permitted).anyMatch(code -> code == response.code()),
+                () -> request.spec().name() + " got code " + response.code() + ": " + response.remark());
+        return response;
+    }
+
+    /** Closes the connections, so that the next request opens a new one, and cannot race with a server's close. */
+    public void disconnect() {
+        // A server that is down has no connection.
+        addresses.forEach(address -> client.connect(address)
+                .thenAccept(connection -> connection.close())
+                .exceptionally(refused -> null)
+                .join());
+        addresses.clear();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,118 @@
+package io.pharos.app.generated.cluster;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.route.ClusterInfo;
+import java.util.List;
+import java.util.Map;
+
+/** Real servers in this process, and what can happen to their machines. Each method returns once they serve again. */
+public abstract class Cluster implements AutoCloseable {
+    final Servers servers;
+
+    Cluster(Servers servers) {
+        this.servers = servers;
+    }
+
+    public AdminClient admin() {
+        return servers.admin();
+    }
+
+    /** The broker groups that have joined, running or not. */
+    public List<String> brokers() {
+        return List.of("a");
+    }
+
+    public List<String> running() {
+        return brokers().stream().filter(broker -> master(broker) != null).toList();
+    }
+
+    public String masterAddress(String broker) {
+        return master(broker).address();
+    }
+
+    /** The addresses of all replicas of a group that consumers can read from. */
+    public List<String> readableReplicas(String broker) {
+        return List.of(masterAddress(broker));
+    }
+
+    /** Brings the background work of all masters to an end. */
+    public void settle() {
+        servers.nodes().forEach(Node::settle);
+    }
+
+    /** Stops a group's master, cleanly or as {@code kill -9} would, and starts it again. */
+    public void restart(String broker, boolean crash) {
+        Node node = master(broker);
+        if (crash) {
+            node.takeImage();
+            node.revertToImage();
+        } else {
+            node.stop();
+        }
+        node.start();
+        awaitServing(broker);
+    }
+
+    /** Moves the master role to another replica or region, without a loss. */
+    public void moveMaster() {
+        throw new UnsupportedOperationException("this topology has no other replica");
+    }
+
+    /** Starts a broker group, which joins the cluster if it is new. */
+    public void start(String broker) {
+        throw new UnsupportedOperationException("this topology has one broker group");
+    }
+
+    public void stop(String broker) {
+        throw new UnsupportedOperationException("this topology has one broker group");
+    }
+
+    /** Runs an action, and then a disaster that loses all that a group has stored since the action began. */
+    public void losing(String broker, Runnable action) {
+        throw new UnsupportedOperationException("this topology loses nothing");
+    }
+
+    /** Null while the group has none. */
+    Node master(String broker) {
+        return servers.nodes().stream().filter(Node::isMaster).findFirst().orElse(null);
+    }
+
+    /** Waits until a group has a master that every name server knows. */
+    void awaitServing(String broker) {
+        Patience.until("group " + broker + " is in the routes", () -> {
+            Partial<Map<String, ClusterInfo>> views = new Discovery(admin()).views();
+            views.requireComplete();
+            return views.value().values().stream()
+                    .allMatch(view -> masterAddress(broker)
+                            .equals(view.brokers().get(broker).addresses().get(0L)));
+        });
+    }
+
+    /** An entry of a broker's runtime info; empty if it has none. */
+    String info(Node node, String key) {
+        return new BrokerClient(admin(), new BrokerRef("DefaultCluster", "a", node.address(), List.of()))
+                .runtime()
+                .stats()
+                .values()
+                .getOrDefault(key, "");
+    }
+
+    /** Waits until all running replicas follow the master, and have its whole log. */
+    void awaitReplicated() {
+        Patience.until(
+                "the replicas are in sync",
+                () -> servers.nodes().stream()
+                        .filter(Node::isRunning)
+                        .allMatch(node -> node.logEnd() == master("a").logEnd()
+                                && info(node, "pharosReplicationProblem").isEmpty()));
+    }
+
+    @Override
+    public void close() {
+        servers.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.pharos.app.generated.cluster;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.SettlingBroker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.testkit.TestPorts;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The machine of one broker: its address, its settings and its disk. */
+final class Node {
+    private final int port = TestPorts.reserve();
+    private final Path store;
+    private final Path image;
+    private final Map<String, String> flags = new HashMap<>();
+    private final Clock clock;
+    private SettlingBroker broker;
+
+    Node(Path store, Map<String, String> settings, Clock clock) {
+        this.store = store;
+        this.clock = clock;
+        image = store.resolveSibling(store.getFileName() + ".image");
+        flags.putAll(settings);
+        flags.put("listenPort", Integer.toString(port));
+        flags.put("storePathRootDir", store.toString());
+    }
+
+    String address() {
+        return "127.0.0.1:" + port;
+    }
+
+    boolean isRunning() {
+        return broker != null;
+    }
+
+    boolean isMaster() {
+        return isRunning() && broker.isMaster();
+    }
+
+    long logEnd() {
+        return broker.logEnd();
+    }
+
+    void settle() {
+        if (isRunning()) {
+            broker.settle();
+        }
+    }
+
+    void start() {
+        try {
+            broker = new SettlingBroker(BrokerConfig.reader().flags(flags).build(), clock);
+        } catch (Exception failure) {
+            throw new IllegalStateException("the broker does not start: " + failure.getMessage(), failure);
+        }
+    }
+
+    void stop() {
+        if (isRunning()) {
+            broker.close();
+            broker = null;
+        }
+    }
+
+    /** Copies the store as a killed process would leave it now. */
+    void takeImage() {
+        settle();
+        // A background thread can rename a temporary file between the listing and the copy.
+        Patience.until("the store is copied", () -> {
+            broker.betweenSnapshots(() -> {
+                Directories.delete(image);
+                Directories.copy(store, image);
+            });
+            return true;
+        });
+    }
+
+    /** Stops the broker, and undoes all that it has written since {@link #takeImage}. */
+    void revertToImage() {
+        stop();
+        Directories.delete(store);
+        Directories.move(image, store);
+    }
+}

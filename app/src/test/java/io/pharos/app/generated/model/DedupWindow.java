@@ -1,0 +1,38 @@
+package io.pharos.app.generated.model;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** The ids that one broker group remembers for a topic. */
+final class DedupWindow {
+    private final Map<String, First> ids = new HashMap<>();
+
+    /** A repeat is certainly a duplicate before one time, and certainly none after another. */
+    private record First(Send.Receipt receipt, long storedAt, long certainUntil, long possibleUntil) {}
+
+    /** Checks a response, and returns whether its send was stored. */
+    boolean admit(String id, Send.Receipt receipt, int windowMinutes, long now) {
+        First first = ids.get(id);
+        if (first != null && first.receipt().offsetId().equals(receipt.offsetId())) {
+            Rule.DEDUPLICATION.check(
+                    windowMinutes > 0 && now < first.possibleUntil(), () -> id + " was dropped outside its window");
+            Rule.DEDUPLICATION.expect("the receipt of the repeat", receipt, first.receipt());
+            return false;
+        }
+        Rule.DEDUPLICATION.check(first == null || now >= first.certainUntil(), () -> id + " was stored again");
+        if (windowMinutes > 0) {
+            long end = now + Model.minutes(windowMinutes);
+            ids.put(id, new First(receipt, now, end, end));
+        }
+        return true;
+    }
+
+    /** A longer window applies to new messages only. A shorter one may apply to the stored ones too. */
+    void shorten(int minutes) {
+        ids.replaceAll((id, first) -> new First(
+                first.receipt(),
+                first.storedAt(),
+                Math.min(first.certainUntil(), first.storedAt() + Model.minutes(minutes)),
+                first.possibleUntil()));
+    }
+}

@@ -1,0 +1,232 @@
+package io.pharos.app.generated.model;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** A consumer group. One that is deleted and created again is another object. */
+public final class Group {
+    private final String name;
+    private final Application application;
+    private final Map<Queue, Position> positions = new LinkedHashMap<>();
+    private final SortedMap<Integer, Member> members = new TreeMap<>();
+    private final Retries retries = new Retries();
+
+    /** The receipts of its pop consumer, valid or not, the newest first. */
+    private final List<Lease> receipts = new ArrayList<>();
+
+    /** What its pull consumers have received and not sent back, the newest first. */
+    private final List<Received> received = new ArrayList<>();
+
+    private int maxRetries;
+    private boolean pops;
+
+    /**
+     * How the group's consumers are written.
+     *
+     * @param polling they can seek and have no retries, unlike push consumers
+     * @param fromLatest in a new topic they start at the end
+     */
+    public record Application(boolean polling, boolean fromLatest) {
+        @Override
+        public String toString() {
+            return (polling ? "polling" : "push") + " consumers" + (fromLatest ? " that start at the end" : "");
+        }
+    }
+
+    /** A pulled message with the queue that it was sent to. */
+    public record Received(Delivery delivery, Queue origin) {}
+
+    Group(String name, Application application, int maxRetries) {
+        this.name = name;
+        this.application = application;
+        this.maxRetries = maxRetries;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Application application() {
+        return application;
+    }
+
+    public int maxRetries() {
+        return maxRetries;
+    }
+
+    public void setMaxRetries(int value) {
+        maxRetries = value;
+    }
+
+    public Retries retries() {
+        return retries;
+    }
+
+    public SortedMap<Integer, Member> members() {
+        return members;
+    }
+
+    public List<Lease> receipts() {
+        return receipts;
+    }
+
+    public List<Received> received() {
+        return received;
+    }
+
+    /** Whether its last consumer has popped. */
+    public boolean pops() {
+        return pops;
+    }
+
+    /** Null if the group has no offset there. */
+    public Position position(Queue queue) {
+        return positions.get(queue);
+    }
+
+    /** Its offset, or else the first message. */
+    public long offset(Queue queue) {
+        return positions.containsKey(queue) ? position(queue).offset() : 0;
+    }
+
+    public long lag(Queue queue) {
+        return positions.containsKey(queue) ? position(queue).lag() : queue.end();
+    }
+
+    private Position positionOrFirst(Queue queue, long now) {
+        return positions.computeIfAbsent(queue, absent -> new Position(queue, 0, now));
+    }
+
+    /** A group pulls or pops, never both at once. */
+    public Member join(int number) {
+        pops = false;
+        receipts.clear();
+        return members.computeIfAbsent(number, absent -> new Member(this));
+    }
+
+    public void leave(int number) {
+        members.remove(number);
+        received.clear();
+    }
+
+    /** Checks where a consumer starts in a queue. A queue that was added to a topic of the group is read whole. */
+    public void checkStart(Topic topic, Queue queue, boolean atEndIfNew, long offset) {
+        boolean isNew = !positions.containsKey(queue)
+                && topic.queues().stream()
+                        .map(positions::get)
+                        .noneMatch(other -> other != null && other.createdAt() < queue.createdAt());
+        // Offsets in only some of the older queues leave it open whether the topic is new to the group.
+        boolean mayBeOld = offset == 0 && topic.queues().stream().anyMatch(positions::containsKey);
+        Rule.START.expect(
+                "the start in " + queue.ref(), offset, atEndIfNew && isNew && !mayBeOld ? queue.end() : offset(queue));
+    }
+
+    void pulled(Queue queue, List<Delivery> deliveries) {
+        Optional.ofNullable(position(queue)).ifPresent(Position::followReset);
+        deliveries.forEach(delivery -> received.add(0, new Received(delivery, queue)));
+    }
+
+    /** Checks the messages that a push consumer has got from a retry topic. */
+    public void pulledRetries(List<Delivery> deliveries, Predicate<Queue> exists, long now) {
+        for (Delivery delivery : deliveries) {
+            Queue origin = retries.delivered(delivery, now).origin();
+            if (exists.test(origin)) {
+                received.add(0, new Received(delivery, origin));
+            }
+        }
+    }
+
+    /** A message returns after a growing delay, and becomes a dead letter after the last retry. */
+    public void sentBack(Received message, boolean giveUp, long now) {
+        received.remove(message);
+        Retries.Failed failed = new Retries.Failed(message.delivery().message(), message.origin());
+        if (giveUp || message.delivery().retries() >= maxRetries) {
+            retries.deadLetter(failed);
+        } else {
+            retries.retry(failed, message.delivery().retries(), now);
+        }
+    }
+
+    /** Checks the response to a commit. */
+    public void committed(Queue queue, long offset, boolean taken, long now) {
+        Rule.COMMIT.check(taken || positions.containsKey(queue), () -> "the first commit was not taken");
+        positionOrFirst(queue, now).committed(offset, taken);
+    }
+
+    public void reset(Queue queue, long offset, long now) {
+        positionOrFirst(queue, now).reset(offset);
+        members.values().forEach(member -> member.reset(queue.ref(), offset));
+    }
+
+    /** Takes the offsets of another group, in the queues in which that has one. */
+    public void copyFrom(Group source, List<Queue> queues, long now) {
+        queues.stream()
+                .filter(source.positions::containsKey)
+                .forEach(queue -> positionOrFirst(queue, now).moveTo(source.offset(queue)));
+    }
+
+    /** A pop gives the group a position in each queue that its topic has on that broker group. */
+    public void startPopping(List<Queue> queues, long now) {
+        pops = true;
+        queues.forEach(queue -> positionOrFirst(queue, now).followReset());
+    }
+
+    /** The messages that pops of these queues must deliver now, except those of retry topics. */
+    public List<Message> visible(List<Queue> queues, long now) {
+        return queues.stream()
+                .flatMap(queue ->
+                        positions.getOrDefault(queue, new Position(queue, 0, now)).visible(maxRetries, now).stream())
+                .toList();
+    }
+
+    /** Checks a message that a pop of these queues has delivered. */
+    public void popped(List<Queue> queues, Delivery delivery, long visibleAt, long now) {
+        if (delivery.isFromRetryTopic()) {
+            retries.delivered(delivery, now);
+            return;
+        }
+        Queue queue = queues.stream()
+                .filter(each -> each.ref().equals(delivery.queue()))
+                .findFirst()
+                .orElseThrow(() -> Rule.POP.broken(delivery + " is from " + delivery.queue()));
+        receipts.add(0, position(queue).popped(delivery, maxRetries, visibleAt, now));
+    }
+
+    /** The messages of these queues that the next pop moves to the dead letters. */
+    public List<Lease> exhausted(List<Queue> queues, long now) {
+        return queues.stream()
+                .filter(positions::containsKey)
+                .flatMap(queue -> position(queue).exhausted(maxRetries, now).stream())
+                .toList();
+    }
+
+    public void deadLetter(Lease lease) {
+        lease.end();
+        lease.position().finish(lease);
+        retries.deadLetter(
+                new Retries.Failed(lease.delivery().message(), lease.position().queue()));
+    }
+
+    /** Running consumers read a topic that is created again from its first message. */
+    void deleted(Topic topic) {
+        for (Queue queue : topic.queues()) {
+            positions.remove(queue);
+            members.values().forEach(member -> member.lost(queue.ref(), 0));
+        }
+        receipts.removeIf(lease -> topic.queues().contains(lease.position().queue()));
+        received.removeIf(message -> topic.queues().contains(message.origin()));
+        retries.deleted(topic);
+    }
+
+    /** A queue has lost its last messages. */
+    void truncated(Queue queue) {
+        members.values().forEach(member -> member.lost(queue.ref(), queue.end()));
+        received.clear();
+    }
+}

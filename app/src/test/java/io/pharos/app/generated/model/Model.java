@@ -1,0 +1,122 @@
+package io.pharos.app.generated.model;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What the manual promises, as sequential code that knows no class of the product. Where the manual permits several
+ * results, the model accepts any of them and adopts it.
+ */
+public final class Model {
+    private final SortedMap<String, Topic> topics = new TreeMap<>();
+    private final SortedMap<String, Group> groups = new TreeMap<>();
+    private final DeferredMessages deferred = new DeferredMessages();
+    private final List<Send> sends = new ArrayList<>();
+    private final AtomicLong now;
+    private int messages;
+
+    public Model(long startMillis) {
+        now = new AtomicLong(startMillis);
+    }
+
+    public static long minutes(long count) {
+        return Duration.ofMinutes(count).toMillis();
+    }
+
+    /** The wall time, also of the servers. It stands still unless a step advances it. Thread-safe. */
+    public long now() {
+        return now.get();
+    }
+
+    public void advance(long millis) {
+        now.addAndGet(millis);
+    }
+
+    public Message newMessage() {
+        return new Message(++messages);
+    }
+
+    public Collection<Topic> topics() {
+        return topics.values();
+    }
+
+    public Collection<Group> groups() {
+        return groups.values();
+    }
+
+    /** Null if there is none of that name. */
+    public Topic topic(String name) {
+        return topics.get(name);
+    }
+
+    /** Null if there is none of that name. */
+    public Group group(String name) {
+        return groups.get(name);
+    }
+
+    /** Null if there is none of that name. */
+    public Queue queue(QueueRef ref) {
+        return topics.containsKey(ref.topic()) ? topic(ref.topic()).queue(ref) : null;
+    }
+
+    /** False once its topic is deleted, also if that is created again. */
+    public boolean exists(Queue queue) {
+        return queue.equals(queue(queue.ref()));
+    }
+
+    public DeferredMessages deferred() {
+        return deferred;
+    }
+
+    /** The sends so far, the newest first. */
+    public List<Send> sends() {
+        return sends;
+    }
+
+    public void createTopic(String name, Topic.Settings settings, Collection<String> brokers) {
+        Topic topic = new Topic(name, settings);
+        brokers.forEach(broker -> topic.extendTo(broker, now()));
+        topics.put(name, topic);
+    }
+
+    public void deleteTopic(String name) {
+        Topic topic = topics.remove(name);
+        deferred.deleted(topic);
+        groups().forEach(group -> group.deleted(topic));
+    }
+
+    public void createGroup(String name, Group.Application application, int maxRetries) {
+        groups.put(name, new Group(name, application, maxRetries));
+    }
+
+    public void deleteGroup(String name) {
+        groups.remove(name);
+    }
+
+    /** Checks the response to a send. */
+    public void sent(Send send, Send.Receipt receipt) {
+        sends.add(0, send);
+        Queue queue = queue(send.queue());
+        if (!topic(send.queue().topic()).admit(send, receipt, now())) {
+            return;
+        }
+        if (send.timing() == Send.Timing.NOW) {
+            Rule.SEND.expect("the queue", receipt.queueId(), send.queue().id());
+            Rule.SEND.expect("the offset", receipt.offset(), queue.end());
+            send.messages().forEach(message -> queue.append(message, now()));
+        } else {
+            deferred.add(new Deferred(send, receipt, topic(send.queue().topic()), now()));
+        }
+    }
+
+    /** A disaster has cost a queue its messages from an offset on. The topic must have no deduplication. */
+    public void lose(Queue queue, long from) {
+        queue.truncate(from);
+        groups().forEach(group -> group.truncated(queue));
+    }
+}

@@ -1,0 +1,121 @@
+package io.pharos.app.generated.model;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A group's progress in a queue, whether it pulls or pops. */
+public final class Position {
+    private final Queue queue;
+    private final long createdAt;
+
+    /** The unacknowledged messages before {@link #next}, by offset. */
+    private final SortedMap<Long, Lease> leases = new TreeMap<>();
+
+    private long next;
+
+    /** No consumer has followed the last reset yet. */
+    private boolean resetPending;
+
+    /** A late commit must not skip the messages before this offset, which a reset delivers again. */
+    private long redeliverTo;
+
+    Position(Queue queue, long offset, long now) {
+        this.queue = queue;
+        next = offset;
+        createdAt = now;
+    }
+
+    Queue queue() {
+        return queue;
+    }
+
+    long createdAt() {
+        return createdAt;
+    }
+
+    /** The consumer offset: that of the first message that the group has not finished. */
+    public long offset() {
+        return leases.isEmpty() ? next : leases.firstKey();
+    }
+
+    /** The undelivered and the unacknowledged messages. */
+    public long lag() {
+        return leases.size() + queue.end() - next;
+    }
+
+    public boolean isResetPending() {
+        return resetPending;
+    }
+
+    /** Discards the receipts, and continues at an offset. */
+    void moveTo(long offset) {
+        leases.values().forEach(Lease::end);
+        leases.clear();
+        next = offset;
+        resetPending = false;
+    }
+
+    void reset(long offset) {
+        moveTo(offset);
+        resetPending = true;
+        redeliverTo = queue.end();
+    }
+
+    void followReset() {
+        resetPending = false;
+    }
+
+    /** Checks the response to a commit. A commit of the current offset changes nothing. */
+    void committed(long offset, boolean taken) {
+        if (resetPending || offset == offset()) {
+            return;
+        }
+        Rule.COMMIT.check(taken || offset() < redeliverTo, () -> "the commit of " + offset + " was not taken");
+        if (taken) {
+            moveTo(offset);
+        }
+    }
+
+    /** The messages that pops must deliver now, the retries first. */
+    List<Message> visible(int maxRetries, long now) {
+        return Stream.concat(
+                        expired(now)
+                                .filter(lease -> lease.nextRetries() <= maxRetries)
+                                .map(lease -> lease.delivery().message()),
+                        queue.messages().stream().skip(next))
+                .toList();
+    }
+
+    /** The messages that the next pop moves to the dead letters. */
+    List<Lease> exhausted(int maxRetries, long now) {
+        return expired(now).filter(lease -> lease.nextRetries() > maxRetries).toList();
+    }
+
+    private Stream<Lease> expired(long now) {
+        return leases.values().stream().filter(lease -> lease.isExpired(now));
+    }
+
+    /** Checks a popped message: it is the next new one, or its invisible time has ended and it has a retry left. */
+    Lease popped(Delivery delivery, int maxRetries, long visibleAt, long now) {
+        Lease before = leases.get(delivery.offset());
+        Rule.POP.expect("the message at offset " + delivery.offset(), delivery.message(), queue.at(delivery.offset()));
+        if (before == null) {
+            Rule.POP.expect("the offset of the next new message", delivery.offset(), next);
+            next++;
+        } else {
+            Rule.POP.check(before.isExpired(now), () -> delivery + " is still invisible");
+            Rule.POP.check(before.nextRetries() <= maxRetries, () -> delivery + " has no retry left");
+            before.end();
+        }
+        Rule.POP.expect("the retries of " + delivery, delivery.retries(), before == null ? 0 : before.nextRetries());
+        Lease lease = new Lease(this, delivery, visibleAt);
+        leases.put(delivery.offset(), lease);
+        return lease;
+    }
+
+    void finish(Lease lease) {
+        leases.remove(lease.delivery().offset());
+    }
+}

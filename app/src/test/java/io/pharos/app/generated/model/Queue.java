@@ -1,0 +1,52 @@
+package io.pharos.app.generated.model;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A list of messages. Reading removes none. */
+public final class Queue {
+    private final QueueRef ref;
+    private final long createdAt;
+    private final List<Stored> stored = new ArrayList<>();
+
+    private record Stored(Message message, long time) {}
+
+    Queue(QueueRef ref, long createdAt) {
+        this.ref = ref;
+        this.createdAt = createdAt;
+    }
+
+    public QueueRef ref() {
+        return ref;
+    }
+
+    long createdAt() {
+        return createdAt;
+    }
+
+    /** The offset that the next message gets. */
+    public long end() {
+        return stored.size();
+    }
+
+    public List<Message> messages() {
+        return stored.stream().map(Stored::message).toList();
+    }
+
+    Message at(long offset) {
+        return offset < end() ? stored.get((int) offset).message() : null;
+    }
+
+    void append(Message message, long now) {
+        stored.add(new Stored(message, now));
+    }
+
+    /** The offset of the first message that was stored at or after a time. */
+    public long offsetAt(long time) {
+        return stored.stream().takeWhile(entry -> entry.time() < time).count();
+    }
+
+    void truncate(long end) {
+        stored.subList((int) end, stored.size()).clear();
+    }
+}

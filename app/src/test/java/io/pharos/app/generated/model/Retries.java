@@ -1,0 +1,74 @@
+package io.pharos.app.generated.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The messages that a group has failed: those that return to it, and its dead letters. */
+public final class Retries {
+    /** The delay level of the first retry. Each further one has the next level. */
+    private static final int FIRST_LEVEL = 3;
+
+    private final List<Retry> waiting = new ArrayList<>();
+    private final List<Failed> deadLetters = new ArrayList<>();
+
+    /** A message with the queue that it came from. */
+    public record Failed(Message message, Queue origin) {
+        String broker() {
+            return origin.ref().broker();
+        }
+    }
+
+    /** {@code owed} is false where the manual leaves it open whether the retry arrives. */
+    private record Retry(Failed failed, int count, long dueAt, boolean owed) {}
+
+    void retry(Failed failed, int retriesSoFar, long now) {
+        waiting.add(new Retry(failed, retriesSoFar + 1, now + Model.minutes(FIRST_LEVEL + retriesSoFar), true));
+    }
+
+    void deadLetter(Failed failed) {
+        deadLetters.add(failed);
+    }
+
+    /** The dead letters on some broker groups that have not been resent, in the order of their numbers. */
+    public List<Message> deadLetters(Predicate<String> brokers) {
+        return deadLetters.stream()
+                .filter(failed -> brokers.test(failed.broker()))
+                .map(Failed::message)
+                .sorted()
+                .toList();
+    }
+
+    /** Dead letters return at once, with a retry count of 0. Those of a deleted topic may have no reader. */
+    public void resend(Predicate<Queue> exists, long now) {
+        deadLetters.forEach(failed -> waiting.add(new Retry(failed, 0, now, exists.test(failed.origin()))));
+        deadLetters.clear();
+    }
+
+    /** The retries that the group must receive now, of the queues that a consumer reads. */
+    public List<Message> due(Predicate<QueueRef> read, long now) {
+        return waiting.stream()
+                .filter(retry -> retry.owed() && retry.dueAt() <= now)
+                .filter(retry -> read.test(retry.failed().origin().ref()))
+                .map(retry -> retry.failed().message())
+                .toList();
+    }
+
+    /** Checks a message from a retry topic. */
+    Failed delivered(Delivery delivery, long now) {
+        Retry found = waiting.stream()
+                .filter(retry -> retry.failed().message().equals(delivery.message())
+                        && retry.failed().broker().equals(delivery.queue().broker())
+                        && retry.count() == delivery.retries()
+                        && retry.dueAt() <= now)
+                .findFirst()
+                .orElseThrow(() -> Rule.NO_OTHER_RETRY.broken("the group is not owed " + delivery));
+        waiting.remove(found);
+        return found.failed();
+    }
+
+    /** A topic's retries end with it. Dead letters belong to the group, and stay. */
+    void deleted(Topic topic) {
+        waiting.removeIf(retry -> topic.queues().contains(retry.failed().origin()));
+    }
+}

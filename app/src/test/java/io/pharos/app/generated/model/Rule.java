@@ -1,0 +1,57 @@
+package io.pharos.app.generated.model;
+
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** The promises that the model checks, each with the page of the manual that makes it. */
+public enum Rule {
+    REQUEST("A valid request or command succeeds.", "reference/response-codes.md"),
+    SEND("A message gets the next offset of its queue, and stays there.", "start/concepts.md"),
+    DEDUPLICATION("A repeat within the window gets the first message's receipt.", "applications/deduplication.md"),
+    ARRIVAL("A waiting message arrives once, when it is due, and never early.", "applications/timed-messages.md"),
+    RECALL("A recall succeeds if its message is pending, and not after it.", "applications/timed-messages.md"),
+    TRANSACTION("A transaction is open until its first decision, which holds.", "applications/transactions.md"),
+    START("A consumer starts at its group's offset, and reads an added queue whole.", "applications/consumers.md"),
+    PULL("A pull delivers the messages at the consumer's position, and skips none.", "applications/consumers.md"),
+    COMMIT("A commit moves the group's offset, unless it would undo a reset.", "applications/consumers.md"),
+    POP("A pop delivers what the group is owed, with its retry count.", "applications/pop.md"),
+    RECEIPT("A receipt is valid until its invisible time ends.", "applications/pop.md"),
+    PEEK("A peek shows what a pop would deliver.", "applications/pop.md"),
+    LONG_POLL("A long poll ends once a message is owed.", "applications/pop.md"),
+    RETRY("A retry or a resent dead letter reaches its group.", "start/concepts.md"),
+    NO_OTHER_RETRY("A retry topic delivers only what its group is owed.", "reference/compatibility.md"),
+    DEAD_LETTERS("A message without retries left is a dead letter until it is resent.", "start/cli.md"),
+    LAG("A group's offsets and lag show what it is owed.", "start/concepts.md"),
+    TOPIC("A topic's description and route show its settings and messages.", "start/cli.md"),
+    LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
+    HEALTH("The doctor finds nothing in a healthy cluster.", "start/cli.md");
+
+    private final String promise;
+    private final String page;
+
+    Rule(String promise, String page) {
+        this.promise = promise;
+        this.page = page;
+    }
+
+    /** The page, relative to the manual's directory. */
+    public String page() {
+        return page;
+    }
+
+    /** Throws a {@link Disagreement} with a description of the fault, unless a condition holds. */
+    public void check(boolean holds, Supplier<String> fault) {
+        if (!holds) {
+            throw broken(fault.get());
+        }
+    }
+
+    /** Throws a {@link Disagreement} unless the product's value equals the model's. */
+    public <T> void expect(String subject, T actual, T expected) {
+        check(Objects.equals(actual, expected), () -> subject + ": " + actual + ", but the model has " + expected);
+    }
+
+    public Disagreement broken(String fault) {
+        return new Disagreement(this, fault + "\n" + promise + " See docs/" + page);
+    }
+}

@@ -1,0 +1,96 @@
+package io.pharos.app.generated.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A topic with its queues on each broker group. One that is deleted and created again is another object. */
+public final class Topic {
+    private final String name;
+    private final List<Queue> queues = new ArrayList<>();
+    private final SortedMap<String, DedupWindow> windows = new TreeMap<>();
+    private Settings settings;
+
+    /**
+     * What the operator has chosen.
+     *
+     * @param queues on each broker group
+     * @param dedupMinutes 0 without deduplication
+     */
+    public record Settings(int queues, boolean batched, int dedupMinutes) {
+        @Override
+        public String toString() {
+            return queues + " queues" + (batched ? ", batched" : "")
+                    + (dedupMinutes == 0 ? "" : ", a window of " + dedupMinutes + " min");
+        }
+    }
+
+    Topic(String name, Settings settings) {
+        this.name = name;
+        this.settings = settings;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Settings settings() {
+        return settings;
+    }
+
+    /** The broker groups that have the topic. */
+    public Set<String> brokers() {
+        return windows.keySet();
+    }
+
+    /** All queues that the topic has had. Those that a smaller count has removed keep their messages, which are still owed. */
+    public List<Queue> queues() {
+        return queues;
+    }
+
+    public List<Queue> queuesOn(String broker) {
+        return queues.stream()
+                .filter(queue -> queue.ref().broker().equals(broker))
+                .toList();
+    }
+
+    /** Whether the route has a queue. */
+    public boolean isRouted(Queue queue) {
+        return queue.ref().id() < settings.queues();
+    }
+
+    /** Whether a queue can be pulled. One that has left the route can, if it has messages. */
+    public boolean isReadable(Queue queue) {
+        return isRouted(queue) || queue.end() > 0;
+    }
+
+    /** Null if the topic never had that queue. */
+    public Queue queue(QueueRef ref) {
+        return queues.stream()
+                .filter(queue -> queue.ref().equals(ref))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public void extendTo(String broker, long now) {
+        windows.putIfAbsent(broker, new DedupWindow());
+        for (int id = queuesOn(broker).size(); id < settings.queues(); id++) {
+            queues.add(new Queue(new QueueRef(name, broker, id), now));
+        }
+    }
+
+    public void change(Settings next, long now) {
+        if (next.dedupMinutes() < settings.dedupMinutes()) {
+            windows.values().forEach(window -> window.shorten(next.dedupMinutes()));
+        }
+        settings = next;
+        List.copyOf(brokers()).forEach(broker -> extendTo(broker, now));
+    }
+
+    /** Checks the response to a send, and returns whether the send counts, which a duplicate does not. */
+    boolean admit(Send send, Send.Receipt receipt, long now) {
+        return windows.get(send.queue().broker()).admit(send.id(), receipt, settings.dedupMinutes(), now);
+    }
+}

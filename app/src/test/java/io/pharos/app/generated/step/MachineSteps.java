@@ -1,0 +1,142 @@
+package io.pharos.app.generated.step;
+
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.app.generated.model.Group;
+import io.pharos.app.generated.model.Model;
+import io.pharos.app.generated.model.Queue;
+import io.pharos.app.generated.model.QueueRef;
+
+/** What happens to clocks and servers. */
+public final class MachineSteps {
+    private MachineSteps() {}
+
+    /** Time passes. */
+    public record Advance(int minutes) implements Step {
+        @Override
+        public String sentence() {
+            return minutes + " min pass";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return true;
+        }
+
+        @Override
+        public void run(World world) {
+            world.model.advance(Model.minutes(minutes));
+        }
+    }
+
+    /** A master stops and starts again, while its consumers keep running. */
+    public record Restart(String broker, boolean crash) implements Step {
+        @Override
+        public String sentence() {
+            return "The master of " + broker + (crash ? " crashes and starts again" : " restarts");
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.isUp(broker);
+        }
+
+        @Override
+        public void run(World world) {
+            world.cluster.restart(broker, crash);
+            world.reconnect();
+        }
+    }
+
+    /** {@code pharos broker elect}, or {@code pharos mirror switch}. */
+    public record MoveMaster() implements Step {
+        @Override
+        public String sentence() {
+            return "The other replica becomes the master";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return true;
+        }
+
+        @Override
+        public void run(World world) {
+            world.cluster.moveMaster();
+            world.reconnect();
+        }
+    }
+
+    /** A broker group joins or returns. The operator creates the consumer groups on a new one. */
+    public record StartBroker(String broker) implements Step {
+        @Override
+        public String sentence() {
+            return "Broker group " + broker + " starts";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return !world.isUp(broker);
+        }
+
+        @Override
+        public void run(World world) {
+            world.cluster.start(broker);
+            for (Group group : world.model.groups()) {
+                World.succeed(new GroupAdmin(world.admin()).create(Scope.ALL, group.name(), group.maxRetries()));
+            }
+            world.reconnect();
+            world.settle();
+            World.TOPICS.forEach(topic -> new ViewSteps.DescribeTopic(topic).run(world));
+        }
+    }
+
+    /** A broker group stops, and stays down. */
+    public record StopBroker(String broker) implements Step {
+        @Override
+        public String sentence() {
+            return "Broker group " + broker + " stops";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.isUp(broker);
+        }
+
+        @Override
+        public void run(World world) {
+            world.cluster.stop(broker);
+        }
+    }
+
+    /** A power failure or the promotion of a standby loses messages that a running consumer has read. */
+    public record LoseMessages(String group, QueueRef queue, int count) implements Step.InQueue {
+        @Override
+        public String sentence() {
+            return "Consumer 1 of " + group + " pulls all of " + queue + ", and then " + count
+                    + " more that a disaster loses";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group)
+                    && world.isRouted(queue)
+                    && world.model.topic(queue.topic()).settings().dedupMinutes() == 0;
+        }
+
+        @Override
+        public void run(World world) {
+            Queue target = world.model.queue(queue);
+            FinalSteps.pullAll(world, world.model.group(group), target);
+            world.settle();
+            long end = target.end();
+            world.cluster.losing(queue.broker(), () -> {
+                new ProducerSteps.SendSingly(queue, count).run(world);
+                world.settle();
+                PullSteps.pull(world, world.model.group(group), 1, target, count);
+            });
+            world.model.lose(target, end);
+            world.reconnect();
+        }
+    }
+}

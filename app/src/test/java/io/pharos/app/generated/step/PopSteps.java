@@ -1,0 +1,227 @@
+package io.pharos.app.generated.step;
+
+import io.pharos.app.generated.client.RawPopConsumer;
+import io.pharos.app.generated.model.Delivery;
+import io.pharos.app.generated.model.Group;
+import io.pharos.app.generated.model.Lease;
+import io.pharos.app.generated.model.Message;
+import io.pharos.app.generated.model.Model;
+import io.pharos.app.generated.model.Queue;
+import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Rule;
+import io.pharos.protocol.broker.PopMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** What consumers do that pop. A pop stops the group's pull consumers first. */
+public final class PopSteps {
+    private static final int INVISIBLE_MINUTES = 2;
+
+    private PopSteps() {}
+
+    /** One consumer's pops of a queue, or of all queues of its topic on that broker group. */
+    static final class Popping {
+        private final World world;
+        private final Group group;
+        private final QueueRef ref;
+        private final List<Queue> queues;
+        private final RawPopConsumer client;
+        private final int queueId;
+
+        Popping(World world, String group, QueueRef ref, boolean allQueues) {
+            this.world = world;
+            this.group = world.model.group(group);
+            this.ref = ref;
+            List<Queue> all = world.model.topic(ref.topic()).queuesOn(ref.broker());
+            queues = allQueues ? all : List.of(world.model.queue(ref));
+            queueId = allQueues ? RawPopConsumer.ALL_QUEUES : ref.id();
+            client = world.popConsumer(group, ref.topic(), ref.broker());
+            world.stopMembers(this.group);
+            this.group.startPopping(
+                    all.stream()
+                            .filter(world.model.topic(ref.topic())::isReadable)
+                            .toList(),
+                    world.model.now());
+        }
+
+        /** Pops once, or until nothing is left if that is needed to reach the messages that have no retry left. */
+        List<Delivery> pop(int max, int invisibleMinutes) {
+            List<Lease> exhausted = group.exhausted(queues, world.model.now());
+            List<Delivery> all = new ArrayList<>();
+            List<Delivery> last;
+            do {
+                last = client.pop(queueId, max, invisibleMinutes);
+                check(last, max, invisibleMinutes);
+                all.addAll(last);
+            } while (!exhausted.isEmpty() && !last.isEmpty());
+            if (!exhausted.isEmpty()) {
+                // The broker stores dead letters after its response.
+                exhausted.forEach(group::deadLetter);
+                new ViewSteps.ListDeadLetters(group.name()).run(world);
+                new ViewSteps.DescribeGroup(group.name()).run(world);
+            }
+            return all;
+        }
+
+        /** The consumer acknowledges a message from a retry topic at once. */
+        private void check(List<Delivery> deliveries, int max, int invisibleMinutes) {
+            long now = world.model.now();
+            world.note(deliveries);
+            Rule.POP.check(deliveries.size() <= max, () -> "more than " + max + " messages");
+            if (deliveries.isEmpty()) {
+                Rule.POP.check(visible().isEmpty(), () -> "nothing arrived, but the group is owed " + visible());
+                Rule.RETRY.check(dueRetries().isEmpty(), () -> dueRetries() + " did not arrive");
+            }
+            for (Delivery delivery : deliveries) {
+                group.popped(queues, delivery, now + Model.minutes(invisibleMinutes), now);
+                if (delivery.isFromRetryTopic()) {
+                    Rule.RECEIPT.check(
+                            client.acknowledge(delivery), () -> "the receipt of " + delivery + " was refused");
+                }
+            }
+        }
+
+        private List<Message> visible() {
+            return group.visible(queues, world.model.now());
+        }
+
+        private List<Message> dueRetries() {
+            return group.retries()
+                    .due(
+                            origin -> origin.topic().equals(ref.topic())
+                                    && origin.broker().equals(ref.broker()),
+                            world.model.now());
+        }
+
+        /** Pops and acknowledges until nothing is left. */
+        void drain() {
+            while (!pop(PopMessage.MAX_MESSAGES, INVISIBLE_MINUTES).isEmpty()) {
+                acknowledgeValid();
+            }
+        }
+
+        void acknowledgeValid() {
+            group.receipts().stream()
+                    .filter(lease -> lease.isValid(world.model.now()))
+                    .filter(lease ->
+                            queues.contains(world.model.queue(lease.delivery().queue())))
+                    .forEach(lease -> acknowledge(world, group.name(), lease));
+        }
+    }
+
+    private static RawPopConsumer holder(World world, String group, Lease lease) {
+        QueueRef queue = lease.delivery().queue();
+        return world.popConsumer(group, queue.topic(), queue.broker());
+    }
+
+    private static void acknowledge(World world, String group, Lease lease) {
+        lease.acknowledged(holder(world, group, lease).acknowledge(lease.delivery()), world.model.now());
+    }
+
+    /** A step with one of a group's receipts, valid or not. */
+    private interface WithReceipt extends Step {
+        int age();
+
+        private List<Lease> candidates(World world) {
+            return world.model.group(group()).receipts().stream()
+                    .filter(lease -> world.isUp(lease.delivery().queue().broker()))
+                    .toList();
+        }
+
+        @Override
+        default boolean isPossible(World world) {
+            return world.hasGroup(group()) && !candidates(world).isEmpty();
+        }
+
+        default Lease lease(World world) {
+            Lease lease = Picks.pick(candidates(world), age());
+            world.note(lease.delivery());
+            return lease;
+        }
+    }
+
+    /** One pop, with or without the acknowledgement of all that the consumer holds in its queues. */
+    public record Pop(String group, QueueRef queue, boolean allQueues, int max, boolean acknowledge)
+            implements Step.InQueue {
+        @Override
+        public String sentence() {
+            return "Group " + group + " pops up to " + max + " from "
+                    + (allQueues ? queue.topic() + "/" + queue.broker() : queue)
+                    + (acknowledge ? " and acknowledges" : " for " + INVISIBLE_MINUTES + " min");
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group) && world.isRouted(queue);
+        }
+
+        @Override
+        public void run(World world) {
+            Popping popping = new Popping(world, group, queue, allQueues);
+            popping.pop(max, INVISIBLE_MINUTES);
+            if (acknowledge) {
+                popping.acknowledgeValid();
+            }
+        }
+    }
+
+    /** An acknowledgement that other steps have come before. */
+    public record Acknowledge(String group, int age) implements WithReceipt {
+        @Override
+        public String sentence() {
+            return "Group " + group + " acknowledges " + Picks.text(age, "popped message");
+        }
+
+        @Override
+        public void run(World world) {
+            acknowledge(world, group, lease(world));
+        }
+    }
+
+    /** Extends or shortens an invisible time. */
+    public record Postpone(String group, int age, int minutes, boolean suspend) implements WithReceipt {
+        @Override
+        public String sentence() {
+            return "Group " + group + " makes " + Picks.text(age, "popped message") + " invisible for " + minutes
+                    + " min" + (suspend ? ", without counting a retry" : "");
+        }
+
+        @Override
+        public void run(World world) {
+            Lease lease = lease(world);
+            boolean accepted = holder(world, group, lease).changeInvisibleTime(lease.delivery(), minutes, suspend);
+            lease.changed(minutes, suspend, accepted, world.model.now());
+        }
+    }
+
+    /** Drains a queue, and takes another step while a pop waits there. If that leaves nothing owed, a send ends the wait. */
+    public record WhilePopWaits(String group, QueueRef queue, Step meanwhile) implements Step.InQueue {
+        @Override
+        public String sentence() {
+            return "Group " + group + " pops all of " + queue + " and waits there. Meanwhile: " + meanwhile.sentence();
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group) && world.isRouted(queue) && meanwhile.isPossible(world);
+        }
+
+        @Override
+        public void run(World world) {
+            Popping popping = new Popping(world, group, queue, false);
+            popping.drain();
+            CompletableFuture<List<Delivery>> poll = popping.client.poll(queue.id(), INVISIBLE_MINUTES);
+            meanwhile.run(world);
+            world.settle();
+            if (popping.visible().isEmpty()) {
+                new ProducerSteps.SendSingly(queue, 1).run(world);
+            }
+            world.eventually(() ->
+                    Rule.LONG_POLL.check(poll.isDone(), () -> "the pop still waits, but is owed " + popping.visible()));
+            popping.check(poll.join(), 1, INVISIBLE_MINUTES);
+            // The waiting pop may have followed a reset in only some queues.
+            new Popping(world, group, queue, false).drain();
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.pharos.app.generated.step;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.app.generated.client.RawPopConsumer;
+import io.pharos.app.generated.client.RawProducer;
+import io.pharos.app.generated.client.RawPullConsumer;
+import io.pharos.app.generated.client.RawTool;
+import io.pharos.app.generated.client.Wire;
+import io.pharos.app.generated.cluster.Cluster;
+import io.pharos.app.generated.cluster.Patience;
+import io.pharos.app.generated.model.Disagreement;
+import io.pharos.app.generated.model.Group;
+import io.pharos.app.generated.model.Member;
+import io.pharos.app.generated.model.Model;
+import io.pharos.app.generated.model.Queue;
+import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Rule;
+import io.pharos.base.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** All that the steps of a program share: the model, the servers and the running clients. */
+public final class World implements AutoCloseable {
+    /** The names that all steps share. Consumers subscribe to both topics. */
+    public static final List<String> TOPICS = List.of("orders", "payments");
+
+    public static final List<String> GROUPS = List.of("billing", "audit");
+
+    /** Each step takes this long, so that no two have the same time. All other durations are whole minutes. */
+    static final long STEP_MILLIS = 10;
+
+    final Model model;
+    final Cluster cluster;
+
+    private final Function<Rule, Duration> patience;
+    private final EventLoop timer = new EventLoop("generated-user");
+    private final Map<String, Wire> wires = new HashMap<>();
+    private final Map<Member, RawPullConsumer> consumers = new HashMap<>();
+    private final List<String> notes = new ArrayList<>();
+
+    /** {@code patience} gives the time for which a view may disagree with a rule. */
+    public World(Model model, Cluster cluster, Function<Rule, Duration> patience) {
+        this.model = model;
+        this.cluster = cluster;
+        this.patience = patience;
+    }
+
+    /** Runs a possible step, and the work that is due after it. */
+    public void run(Step step) {
+        model.advance(STEP_MILLIS);
+        step.run(this);
+        settle();
+    }
+
+    /** Returns what the steps have observed since the last call. */
+    public List<String> takeNotes() {
+        List<String> taken = List.copyOf(notes);
+        notes.clear();
+        return taken;
+    }
+
+    void note(Object observation) {
+        notes.add(observation.toString());
+    }
+
+    /** Lets the brokers do their due work, and checks the messages that it has delivered. */
+    void settle() {
+        cluster.settle();
+        for (Queue queue : model.deferred().dueQueues(model.now())) {
+            if (isUp(queue.ref().broker())) {
+                String master = cluster.masterAddress(queue.ref().broker());
+                model.deferred().arrived(queue, tool().read(master, queue.ref(), queue.end()), model.now());
+            }
+        }
+    }
+
+    /** Repeats a check that changes nothing until it passes, for views that follow in the background. */
+    void eventually(Runnable check) {
+        boolean unused = Patience.retry(
+                failure -> patience.apply(failure instanceof Disagreement found ? found.rule() : Rule.REQUEST), () -> {
+                    check.run();
+                    return true;
+                });
+    }
+
+    boolean isUp(String broker) {
+        return cluster.running().contains(broker);
+    }
+
+    boolean areAllUp() {
+        return cluster.running().equals(cluster.brokers());
+    }
+
+    boolean hasTopic(String topic) {
+        return model.topic(topic) != null;
+    }
+
+    boolean hasGroup(String group) {
+        return model.group(group) != null;
+    }
+
+    /** Whether a client can find a queue in the route. */
+    boolean isRouted(QueueRef ref) {
+        Queue queue = model.queue(ref);
+        return queue != null && model.topic(ref.topic()).isRouted(queue) && isUp(ref.broker());
+    }
+
+    AdminClient admin() {
+        return cluster.admin();
+    }
+
+    /** Checks the result of an operator's command. */
+    static void succeed(List<Outcome> outcomes) {
+        Rule.REQUEST.check(outcomes.stream().allMatch(Outcome::ok), () -> "the command failed: " + outcomes);
+    }
+
+    /** The value of an operator's query, which all servers must have answered. */
+    static <T> T complete(Partial<T> result) {
+        result.requireComplete();
+        return result.value();
+    }
+
+    private Wire wire(String client) {
+        return wires.computeIfAbsent(client, name -> new Wire(cluster, timer));
+    }
+
+    RawProducer producer() {
+        return new RawProducer(wire(""));
+    }
+
+    RawTool tool() {
+        return new RawTool(wire(""));
+    }
+
+    RawPopConsumer popConsumer(String group, String topic, String broker) {
+        return new RawPopConsumer(wire(""), group, topic, broker);
+    }
+
+    RawPullConsumer client(Member member) {
+        return consumers.get(member);
+    }
+
+    /** Starts a pull consumer. */
+    Member start(Group group, int number) {
+        Member member = group.join(number);
+        RawPullConsumer client = new RawPullConsumer(
+                wire(group.name() + number),
+                group.name(),
+                number,
+                group.application().polling());
+        consumers.put(member, client);
+        cluster.running().forEach(broker -> client.heartbeat(broker, TOPICS));
+        return member;
+    }
+
+    void stop(Group group, int number) {
+        consumers.remove(group.members().get(number)).stop(cluster.running());
+        group.leave(number);
+    }
+
+    void stopMembers(Group group) {
+        List.copyOf(group.members().keySet()).forEach(number -> stop(group, number));
+    }
+
+    /** After a master has changed, the clients connect to it and send their heartbeats. */
+    void reconnect() {
+        wires.values().forEach(Wire::disconnect);
+        cluster.settle();
+        for (Group group : model.groups()) {
+            for (Member member : group.members().values()) {
+                cluster.running().forEach(broker -> client(member).heartbeat(broker, TOPICS));
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        wires.values().forEach(Wire::close);
+        timer.close();
+        cluster.close();
+    }
+}

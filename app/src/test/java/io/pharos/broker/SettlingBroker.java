@@ -1,0 +1,71 @@
+package io.pharos.broker;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.offset.internal.feature.OffsetsFeature;
+import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
+
+/** A broker whose background work a test can bring to an end, so that it need not wait for it. */
+@NullMarked
+public final class SettlingBroker implements AutoCloseable {
+    private static final long TIMEOUT_SECONDS = 120;
+
+    private final BrokerThreads threads;
+    private final Broker broker;
+    private final StorageFeature storage;
+
+    public SettlingBroker(BrokerConfig config, Clock clock) throws IOException {
+        threads = BrokerThreads.start(config, clock);
+        broker = Broker.start(config, threads, List.of());
+        storage = broker.features().feature(StorageFeature.class);
+    }
+
+    public boolean isMaster() {
+        return storage.role().isMaster();
+    }
+
+    public long logEnd() {
+        return storage.store().logEnd();
+    }
+
+    /** On a master, runs the due work and logs the consumer offsets. Returns when the log is applied and readable. */
+    public void settle() {
+        if (!isMaster()) {
+            return;
+        }
+        join(storage.state().applied());
+        join(storage.scheduler().runDue());
+        broker.features().feature(PopFeature.class).service().publishOffsets();
+        broker.features().feature(OffsetsFeature.class).table().note();
+        long end = logEnd();
+        join(storage.state().applied());
+        long deadline = Clock.system().monotonicNanos() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        while (storage.store().readableTo() < end) {
+            if (Clock.system().monotonicNanos() - deadline > 0) {
+                throw new IllegalStateException("the log is not readable up to " + end);
+            }
+            LockSupport.parkNanos(100_000);
+        }
+    }
+
+    /** Runs a task while no snapshot of the state is being written. */
+    public void betweenSnapshots(Runnable task) {
+        join(CompletableFuture.runAsync(task, threads.snapshots()));
+    }
+
+    private static void join(CompletableFuture<Void> future) {
+        future.copy().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    }
+
+    @Override
+    public void close() {
+        broker.close();
+    }
+}
