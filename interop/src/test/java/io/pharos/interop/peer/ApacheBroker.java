@@ -29,6 +29,11 @@ final class ApacheBroker {
     private ApacheBroker() {}
 
     static Broker start(Path directory, BrokerSpec spec) {
+        Release release = spec.kind() == Broker.Kind.STOCK ? Release.V5_5_0 : Release.V4_9_7;
+        return start(directory, spec, release, release.options());
+    }
+
+    static Broker start(Path directory, BrokerSpec spec, Release release, List<String> releaseOptions) {
         int port = TestPorts.reserve();
         Map<String, String> keys = new LinkedHashMap<>();
         keys.put("brokerClusterName", "lab");
@@ -68,8 +73,7 @@ final class ApacheBroker {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
-        Release release = spec.kind() == Broker.Kind.STOCK ? Release.V5_5_0 : Release.V4_9_7;
-        List<String> options = new ArrayList<>(release.options());
+        List<String> options = new ArrayList<>(releaseOptions);
         options.addAll(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
         ChildJvm.Launch launch = new ChildJvm.Launch(
                 namespace == null ? List.of() : namespace.prefix(),

@@ -287,13 +287,17 @@ public final class Lab implements AutoCloseable {
                 .toList();
     }
 
-    /** What Pharos needs, and nothing that only its tests need. The jars come first, as class data sharing requires. */
+    /** The jars that the launcher loads. */
     public static String ownClasspath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(entry -> !entry.contains("rocketmq") || entry.contains("rocketmq-proto"))
-                .filter(entry -> !entry.isEmpty() && !entry.endsWith("test-classes"))
-                .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
-                .collect(Collectors.joining(File.pathSeparator));
+        Path build = Path.of("../app/target/pharos").toAbsolutePath().normalize();
+        try {
+            String list = "lib/pharos-app.jar:" + Files.readString(build.resolve("lib/classpath"));
+            return Stream.of(list.strip().split(":", -1))
+                    .map(jar -> build.resolve(jar).toString())
+                    .collect(Collectors.joining(File.pathSeparator));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the module app is not packaged", e);
+        }
     }
 
     /** Starts the kind of name server under test: Pharos, or Apache RocketMQ with {@code -Dinterop.subject=STOCK}. */

@@ -86,7 +86,7 @@ public final class OutsideProject implements AutoCloseable {
 
     /** Runs Maven, expects success, and returns its output. */
     public String build(String... arguments) throws IOException, InterruptedException {
-        String quickStart = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+        String quickStart = String.join(" ", ChildJvm.QUICK_START) + " -XX:+UseSerialGC";
         List<String> command = new ArrayList<>(List.of(
                 "mvn",
                 "-B",

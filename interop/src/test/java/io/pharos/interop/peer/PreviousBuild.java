@@ -20,7 +20,7 @@ public enum PreviousBuild {
     WITHOUT_FEATURE_LEVELS("e28083e");
 
     private static final String MAVEN = "mvn -B -ntp -Punchecked -Dmaven.test.skip -pl app -am package";
-    private static final Path CACHE = Path.of(
+    static final Path CACHE = Path.of(
             System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
             "pharos-releases");
 

@@ -19,7 +19,7 @@ public enum Release {
      * The packages that Apache RocketMQ's start scripts open on Java 17. TLS is disabled, because its servers would
      * generate two key pairs at startup, which takes longer than the rest of the startup.
      */
-    private static final List<String> OPTIONS = List.of(
+    static final List<String> OPTIONS = List.of(
             "-Dtls.server.mode=disabled",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",

@@ -4,14 +4,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,13 +31,7 @@ public final class Standalone implements AutoCloseable {
             int number = 0;
             for (String entry : classpath.split(":", -1)) {
                 number++;
-                Path path = Path.of(entry).toAbsolutePath();
-                Path jar = lib.resolve(number + ".jar");
-                if (Files.isDirectory(path) && path.endsWith(Path.of("target", "classes"))) {
-                    pack(path, jar);
-                } else if (entry.endsWith(".jar")) {
-                    Files.createSymbolicLink(jar, path);
-                }
+                Files.createSymbolicLink(lib.resolve(number + ".jar"), Path.of(entry));
             }
             Files.createFile(lib.resolveSibling("built"));
             Path script = Files.copy(Path.of("..", "pharos"), home.resolve("pharos"));
@@ -60,17 +51,6 @@ public final class Standalone implements AutoCloseable {
                     home, Stream.concat(line.stream(), options.stream()).toList(), true));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot prepare " + home, e);
-        }
-    }
-
-    private static void pack(Path classes, Path jar) throws IOException {
-        try (OutputStream file = Files.newOutputStream(jar);
-                JarOutputStream out = new JarOutputStream(file);
-                Stream<Path> paths = Files.walk(classes)) {
-            for (Path path : paths.filter(Files::isRegularFile).toList()) {
-                out.putNextEntry(new JarEntry(classes.relativize(path).toString()));
-                Files.copy(path, out);
-            }
         }
     }
 
