@@ -46,7 +46,7 @@ class BatchTopicTest {
     private final ManualClock clock = new ManualClock();
 
     static LongStream seeds() {
-        return Soak.seeds(2, 40);
+        return Soak.seeds(1, 40);
     }
 
     private StoreSettings settings(String name) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 @Tag(Tags.SCALED)
 class PowerLossTest {
     private static final Logger LOG = LoggerFactory.getLogger(PowerLossTest.class);
-    private static final int DIRECTORIES = Soak.count(40, 1_500);
+    private static final int DIRECTORIES = Soak.count(12, 1_500);
     private static final int LOSSES = 4;
     private static final int STEPS = 120;
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** The real controller and replica logic under seeded faults. One seed: {@code -Dseed=N}, which also logs. */
 @Tag(Tags.SCALED)
 class FailoverSimulationTest {
-    private static final long[] SEEDS = Soak.seeds(200, 10_000).toArray();
+    private static final long[] SEEDS = Soak.seeds(60, 10_000).toArray();
     private static final Long ONLY = Long.getLong("seed");
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.pharos");
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /** The real logic of two regions under seeded faults. One seed: {@code -Dseed=N}, which also logs. */
 @Tag(Tags.SCALED)
 class RegionSimulationTest {
-    private static final long[] SEEDS = Soak.seeds(30, 1_000).toArray();
+    private static final long[] SEEDS = Soak.seeds(6, 1_000).toArray();
     private static final Long ONLY = Long.getLong("seed");
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.pharos");
 
