@@ -5,7 +5,7 @@ public final class Tags {
     /** Starts other processes, needs a service or a privilege, or waits for real time. Runs in {@code ./verify --all}. */
     public static final String INTEGRATION = "integration";
 
-    /** Runs a cluster of processes under load. Runs in {@code ./verify --all}, with no other test beside it. */
+    /** Runs a cluster of processes under load, or builds a release. Runs in {@code ./verify --all}, which limits how many run at a time. */
     public static final String CLUSTER = "cluster";
 
     /** Runs only in {@code ./verify --soak}. */

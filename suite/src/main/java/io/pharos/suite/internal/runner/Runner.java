@@ -1,6 +1,8 @@
 package io.pharos.suite.internal.runner;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +33,19 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Runner {
+    private static final int LOAD_SAMPLE_MILLIS = 1_500;
+
     private final Path root;
     private final List<String> arguments;
     private final Schedule schedule;
+    private final int forks;
+    private final Concurrency concurrency;
 
     private Runner(Path root, List<String> arguments) throws IOException {
         this.root = root;
         this.arguments = arguments;
+        this.forks = limit("test.forks", 3 * cores());
+        this.concurrency = new Concurrency(cores(), forks);
         this.schedule = new Schedule(
                 select(),
                 List.of(
@@ -51,17 +61,23 @@ public final class Runner {
     /** Returns whether all tests have passed. */
     static boolean run(Path root, List<String> arguments) throws IOException, InterruptedException, ExecutionException {
         Runner runner = new Runner(root, arguments);
-        // Most tests wait for much of their time, so each core takes more than two.
-        int forks = runner.limit("test.forks", 2 * cores() + 1);
-        ExecutorService threads = Executors.newFixedThreadPool(forks);
+        ExecutorService threads = Executors.newFixedThreadPool(runner.forks);
+        OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         try {
             CompletionService<Boolean> slots = new ExecutorCompletionService<>(threads);
-            for (int slot = 0; slot < forks; slot++) {
+            for (int slot = 0; slot < runner.forks; slot++) {
                 slots.submit(runner::work);
             }
             boolean passed = true;
-            for (int slot = 0; slot < forks; slot++) {
-                passed &= slots.take().get();
+            int open = runner.forks;
+            while (open > 0) {
+                Future<Boolean> ended = slots.poll(LOAD_SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+                if (ended == null) {
+                    runner.adjustTo(machine.getCpuLoad());
+                } else {
+                    passed &= ended.get();
+                    open--;
+                }
             }
             return passed;
         } finally {
@@ -127,14 +143,22 @@ public final class Runner {
         return lines.isEmpty() || !lines.get(0).startsWith(ClassReport.FAILED);
     }
 
+    private synchronized void adjustTo(double load) {
+        concurrency.adjust(load, schedule.running());
+        notifyAll();
+    }
+
     private synchronized @Nullable TestClass next(@Nullable TestClass finished) throws InterruptedException {
         if (finished != null) {
             schedule.finish(finished);
             notifyAll();
         }
         while (schedule.hasWaiting()) {
-            Optional<TestClass> test = schedule.start(finished);
+            Optional<TestClass> test =
+                    schedule.running() < concurrency.allowed() ? schedule.start(finished) : Optional.empty();
             if (test.isPresent()) {
+                // The others may have nothing left to wait for.
+                notifyAll();
                 return test.get();
             }
             wait();

@@ -25,6 +25,10 @@ final class Schedule {
         this.limits = limits;
     }
 
+    int running() {
+        return running.size();
+    }
+
     boolean hasWaiting() {
         return !waiting.isEmpty();
     }
