@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.mirror.Mirror;
+import io.pharos.admin.internal.mirror.MirrorSearch;
+import io.pharos.admin.internal.mirror.RegionChanges;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.StartPosition;
@@ -70,6 +73,24 @@ class MirrorCommandsTest {
 
     private List<String> send(ReplicaRig region, String prefix, int count) {
         return region.send(region.awaitHealthy(), prefix, count, 0);
+    }
+
+    @Test
+    void switchFindsANewMasterThatDidNotRespondToItsSearch() throws Exception {
+        startWithTopic();
+        rig.eventually("mirror switch --to west");
+        Mirror found = await().until(
+                        () -> MirrorSearch.everywhere(rig.west.admin()).value().get(0),
+                        mirror -> mirror.master().isPresent()
+                                && mirror.in("west").values().stream()
+                                        .allMatch(status -> status.problem().isEmpty()));
+        String master = found.master().orElseThrow().getKey();
+        found.statuses().remove(master);
+
+        assertThat(new RegionChanges(rig.west.admin(), Duration.ofMinutes(1))
+                        .switchTo(found, "west")
+                        .master())
+                .isEqualTo(master);
     }
 
     private static List<String> join(List<String> first, List<String> second) {

@@ -12,7 +12,9 @@ import io.pharos.protocol.internal.mirror.SwitchRegion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Makes another region the active one. The servers hold all progress, so every change can be repeated. */
 public final class RegionChanges {
@@ -118,13 +120,17 @@ public final class RegionChanges {
     private Result awaitMaster(Mirror mirror, String region, long afterTerm, boolean changed)
             throws InterruptedException {
         long start = client.clock().monotonicNanos();
+        Set<String> replicas = new TreeSet<>(mirror.in(region).keySet());
         while (true) {
-            Map<String, Status> now = client.gather(
-                            mirror.in(region).keySet(), address -> MirrorSearch.read(client, address))
+            Map<String, Status> now = client.gather(replicas, address -> MirrorSearch.read(client, address))
                     .value();
             Map.Entry<String, Status> master = new Mirror(mirror.name(), new TreeMap<>(now), new TreeMap<>(), List.of())
                     .master()
                     .orElse(null);
+            if (master == null) {
+                // The controllers may have elected a replica that did not respond to the search.
+                now.values().forEach(status -> replicas.addAll(status.report().members()));
+            }
             String problem =
                     master == null ? "it has no master" : master.getValue().problem();
             if (master != null && ActiveRegion.termOf(master.getValue().report().masterEpoch()) <= afterTerm) {
