@@ -7,22 +7,22 @@ package io.pharos.suite.internal.runner;
 final class Concurrency {
     private static final double IDLE_BELOW = 0.9;
 
-    private final int min;
+    private final int cores;
     private final int max;
     private int allowed;
 
-    Concurrency(int min, int max) {
-        this.min = Math.min(min, max);
+    Concurrency(int cores, int max) {
+        this.cores = cores;
         this.max = max;
-        this.allowed = this.min;
     }
 
-    int allowed() {
-        return allowed;
+    /** Each core always gets a class, and a cluster counts for two. */
+    boolean allowsAnother(int running, int clusters) {
+        return running < max && (running + clusters < cores || running < allowed);
     }
 
     /** Takes the machine's CPU load since the last call, from 0 to 1. A busy machine does not replace the next class that ends. */
     void adjust(double load, int running) {
-        allowed = Math.max(min, Math.min(max, load < IDLE_BELOW ? running + 1 : running - 1));
+        allowed = load < IDLE_BELOW ? running + 1 : running - 1;
     }
 }

@@ -17,7 +17,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tests of a finished build for {@code ./verify}, in the checkout's root. It exits with 1 if a test fails. The arguments are:
@@ -33,23 +32,28 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Runner {
-    private static final int LOAD_SAMPLE_MILLIS = 1_500;
+    private static final int LOAD_SAMPLE_MILLIS = 1_000;
 
     private final Path root;
     private final List<String> arguments;
     private final Schedule schedule;
-    private final int forks;
     private final Concurrency concurrency;
+    private final OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+
+    /** JVMs that have ended a class, and can take another. */
+    private final List<Finished> idle = new ArrayList<>();
+
+    private record Finished(TestClass test, Fork fork, boolean passed) {}
 
     private Runner(Path root, List<String> arguments) throws IOException {
         this.root = root;
         this.arguments = arguments;
-        this.forks = limit("test.forks", 3 * cores());
-        this.concurrency = new Concurrency(cores(), forks);
+        this.concurrency = new Concurrency(cores(), limit("test.forks", 2 * cores()));
         this.schedule = new Schedule(
                 select(),
                 List.of(
-                        new Schedule.Limit(TestClass::isCluster, limit("cluster.forks", cores())),
+                        // A cluster under load keeps two cores busy, and two that share them miss their timeouts.
+                        new Schedule.Limit(TestClass::isCluster, limit("cluster.forks", Math.max(1, cores() / 2))),
                         new Schedule.Limit(
                                 test -> test.module().equals("interop"), limit("interop.forks", Integer.MAX_VALUE))));
     }
@@ -60,29 +64,75 @@ public final class Runner {
 
     /** Returns whether all tests have passed. */
     static boolean run(Path root, List<String> arguments) throws IOException, InterruptedException, ExecutionException {
-        Runner runner = new Runner(root, arguments);
-        ExecutorService threads = Executors.newFixedThreadPool(runner.forks);
-        OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            CompletionService<Boolean> slots = new ExecutorCompletionService<>(threads);
-            for (int slot = 0; slot < runner.forks; slot++) {
-                slots.submit(runner::work);
-            }
-            boolean passed = true;
-            int open = runner.forks;
-            while (open > 0) {
-                Future<Boolean> ended = slots.poll(LOAD_SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
-                if (ended == null) {
-                    runner.adjustTo(machine.getCpuLoad());
-                } else {
-                    passed &= ended.get();
-                    open--;
-                }
-            }
-            return passed;
+            return new Runner(root, arguments).runAll(new ExecutorCompletionService<>(threads));
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    private boolean runAll(CompletionService<Finished> running)
+            throws IOException, InterruptedException, ExecutionException {
+        boolean passed = true;
+        long sampledNanos = System.nanoTime();
+        while (schedule.hasWaiting() || schedule.running() > 0) {
+            startClasses(running);
+            Future<Finished> ended = running.poll(LOAD_SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+            if (System.nanoTime() - sampledNanos >= TimeUnit.MILLISECONDS.toNanos(LOAD_SAMPLE_MILLIS)) {
+                sampledNanos = System.nanoTime();
+                concurrency.adjust(machine.getCpuLoad(), schedule.running());
+            }
+            if (ended != null) {
+                Finished finished = ended.get();
+                passed &= finished.passed();
+                schedule.finish(finished.test());
+                idle.add(finished);
+                closeUnneededJvms();
+            }
+        }
+        return passed;
+    }
+
+    private void startClasses(CompletionService<Finished> running) throws IOException {
+        while (concurrency.allowsAnother(schedule.running(), schedule.runningClusters())) {
+            Optional<TestClass> next =
+                    schedule.start(idle.stream().map(Finished::test).toList());
+            if (next.isEmpty()) {
+                return;
+            }
+            Fork fork = forkFor(next.get());
+            running.submit(() -> run(next.get(), fork));
+        }
+    }
+
+    private Fork forkFor(TestClass test) throws IOException {
+        for (Finished finished : idle) {
+            if (finished.test().sharesJvmWith(test)) {
+                idle.remove(finished);
+                return finished.fork();
+            }
+        }
+        List<String> properties =
+                arguments.stream().filter(argument -> argument.startsWith("-D")).toList();
+        BuiltModule module = new BuiltModule(root.resolve(test.module()));
+        return new Fork(module, test.variant(), option("--tags").orElse("any() | none()"), properties);
+    }
+
+    private void closeUnneededJvms() throws InterruptedException {
+        for (Finished finished : List.copyOf(idle)) {
+            if (!finished.fork().isAlive() || !schedule.hasWaitingFor(finished.test())) {
+                idle.remove(finished);
+                finished.fork().close();
+            }
+        }
+    }
+
+    private Finished run(TestClass test, Fork fork) throws IOException {
+        String suffix = test.variant().reportSuffix + option("--report-suffix").orElse("");
+        List<String> lines = fork.run(test, test.name() + suffix);
+        System.out.print(lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
+        return new Finished(test, fork, lines.isEmpty() || !lines.get(0).startsWith(ClassReport.FAILED));
     }
 
     /** Each class can take 2 GB of memory with its servers, so a large machine does not use all its cores. */
@@ -111,59 +161,6 @@ public final class Runner {
             return test.variant() == Variant.ORDINARY ? Stream.of(test) : Stream.empty();
         }
         return test.module().equals("remoting") ? Stream.of(test, test.with(Variant.NIO)) : Stream.of(test);
-    }
-
-    /** Runs classes until none is waiting, and returns whether they have passed. */
-    private boolean work() throws IOException, InterruptedException {
-        List<String> properties =
-                arguments.stream().filter(argument -> argument.startsWith("-D")).toList();
-        boolean passed = true;
-        TestClass test = next(null);
-        while (test != null) {
-            BuiltModule module = new BuiltModule(root.resolve(test.module()));
-            Fork fork = new Fork(module, test.variant(), option("--tags").orElse("any() | none()"), properties);
-            try {
-                TestClass previous;
-                do {
-                    passed &= run(test, fork);
-                    previous = test;
-                    test = next(previous);
-                } while (test != null && test.sharesJvmWith(previous) && fork.isAlive());
-            } finally {
-                fork.close();
-            }
-        }
-        return passed;
-    }
-
-    private boolean run(TestClass test, Fork fork) throws IOException {
-        String suffix = test.variant().reportSuffix + option("--report-suffix").orElse("");
-        List<String> lines = fork.run(test, test.name() + suffix);
-        System.out.print(lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
-        return lines.isEmpty() || !lines.get(0).startsWith(ClassReport.FAILED);
-    }
-
-    private synchronized void adjustTo(double load) {
-        concurrency.adjust(load, schedule.running());
-        notifyAll();
-    }
-
-    private synchronized @Nullable TestClass next(@Nullable TestClass finished) throws InterruptedException {
-        if (finished != null) {
-            schedule.finish(finished);
-            notifyAll();
-        }
-        while (schedule.hasWaiting()) {
-            Optional<TestClass> test =
-                    schedule.running() < concurrency.allowed() ? schedule.start(finished) : Optional.empty();
-            if (test.isPresent()) {
-                // The others may have nothing left to wait for.
-                notifyAll();
-                return test.get();
-            }
-            wait();
-        }
-        return null;
     }
 
     private int limit(String property, int defaultValue) {

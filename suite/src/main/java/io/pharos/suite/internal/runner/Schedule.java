@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which class runs next. Long classes start first, so that short ones fill the end. A JVM stays with its module,
- * because a new one must load and compile everything again. Not thread-safe.
+ * Decides which class runs next. Long classes start first, so that short ones fill the end. Unit tests come first beside a
+ * cluster, because they end before its next burst. A running JVM is preferred, because a new one must load and compile
+ * everything again. Not thread-safe.
  */
 final class Schedule {
     /** At most {@code max} of the matching classes run at a time. */
@@ -29,6 +29,15 @@ final class Schedule {
         return running.size();
     }
 
+    int runningClusters() {
+        return (int) running.stream().filter(TestClass::isCluster).count();
+    }
+
+    /** Whether the JVM of a finished class can be used again. */
+    boolean hasWaitingFor(TestClass finished) {
+        return waiting.stream().anyMatch(finished::sharesJvmWith);
+    }
+
     boolean hasWaiting() {
         return !waiting.isEmpty();
     }
@@ -36,17 +45,14 @@ final class Schedule {
     /**
      * Starts a class, unless the limits allow none.
      *
-     * @param previous what the caller's JVM has just run
+     * @param idle the last class of each JVM that has nothing to do
      */
-    Optional<TestClass> start(@Nullable TestClass previous) {
+    Optional<TestClass> start(List<TestClass> idle) {
         List<TestClass> allowed = waiting.stream().filter(this::isAllowed).toList();
-        Optional<TestClass> next = allowed.stream()
-                .filter(TestClass::isCluster)
-                .findFirst()
-                .or(() -> allowed.stream()
-                        .filter(test -> previous != null && test.sharesJvmWith(previous))
-                        .findFirst())
-                .or(() -> allowed.stream().max(Comparator.comparingDouble(this::workPerJvm)));
+        allowed = prefer(allowed, TestClass::isCluster);
+        allowed = prefer(allowed, test -> runningClusters() > 0 && test.isUnit());
+        allowed = prefer(allowed, test -> idle.stream().anyMatch(test::sharesJvmWith));
+        Optional<TestClass> next = allowed.stream().max(Comparator.comparingDouble(this::workPerJvm));
         next.ifPresent(waiting::remove);
         next.ifPresent(running::add);
         return next;
@@ -54,6 +60,12 @@ final class Schedule {
 
     void finish(TestClass test) {
         running.remove(test);
+    }
+
+    private static List<TestClass> prefer(List<TestClass> classes, Predicate<TestClass> preferred) {
+        return classes.stream().anyMatch(preferred)
+                ? classes.stream().filter(preferred).toList()
+                : classes;
     }
 
     private boolean isAllowed(TestClass test) {

@@ -8,17 +8,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ConcurrencyTest {
     @ParameterizedTest
-    @CsvSource({"0.5, 2, 3", "0.5, 5, 5", "1.0, 4, 3", "1.0, 2, 2", "0.1, 0, 2"})
-    void followsTheLoadWithinItsLimits(double load, int running, int allowed) {
-        Concurrency concurrency = new Concurrency(2, 5);
+    @CsvSource({
+        "0.5, 2, 2, 0, true",
+        "0.5, 2, 3, 0, false",
+        "0.5, 4, 4, 0, false",
+        "1.0, 3, 2, 0, false",
+        "1.0, 3, 1, 0, true",
+        "1.0, 2, 1, 1, false",
+        "0.5, 1, 1, 1, true"
+    })
+    void followsTheLoadWithinItsLimits(double load, int runningThen, int running, int clusters, boolean allowed) {
+        Concurrency concurrency = new Concurrency(2, 4);
 
-        concurrency.adjust(load, running);
+        concurrency.adjust(load, runningThen);
 
-        assertThat(concurrency.allowed()).isEqualTo(allowed);
+        assertThat(concurrency.allowsAnother(running, clusters)).isEqualTo(allowed);
     }
 
     @Test
-    void aUsersLimitIsBelowTheMinimumToo() {
-        assertThat(new Concurrency(2, 1).allowed()).isOne();
+    void aUsersLimitHoldsOnAnIdleCore() {
+        assertThat(new Concurrency(2, 1).allowsAnother(1, 0)).isFalse();
     }
 }

@@ -13,19 +13,21 @@ class ScheduleTest {
     }
 
     @Test
-    void clusterClassesStartFirstWithinTheirLimit() {
+    void clusterClassesStartFirstWithinTheirLimitAndUnitTestsBesideThem() {
         TestClass unit = test("interop", "Unit");
         TestClass first = test("interop", "First", Tags.CLUSTER);
         TestClass second = test("interop", "Second", Tags.CLUSTER);
+        TestClass slow = test("interop", "Slow", Tags.INTEGRATION);
         Schedule schedule =
-                new Schedule(List.of(unit, first, second), List.of(new Schedule.Limit(TestClass::isCluster, 1)));
+                new Schedule(List.of(slow, unit, first, second), List.of(new Schedule.Limit(TestClass::isCluster, 1)));
 
-        assertThat(schedule.start(null)).contains(first);
-        assertThat(schedule.start(null)).contains(unit);
-        assertThat(schedule.start(null)).isEmpty();
+        assertThat(schedule.start(List.of())).contains(first);
+        assertThat(schedule.start(List.of())).contains(unit);
+        assertThat(schedule.start(List.of())).contains(slow);
+        assertThat(schedule.start(List.of())).isEmpty();
         assertThat(schedule.hasWaiting()).isTrue();
         schedule.finish(first);
-        assertThat(schedule.start(first)).contains(second);
+        assertThat(schedule.start(List.of(first))).contains(second);
         assertThat(schedule.hasWaiting()).isFalse();
     }
 
@@ -34,7 +36,7 @@ class ScheduleTest {
         TestClass next = test("base", "Next");
         Schedule schedule = new Schedule(List.of(test("broker", "Slow", Tags.INTEGRATION), next), List.of());
 
-        assertThat(schedule.start(test("base", "Previous"))).contains(next);
+        assertThat(schedule.start(List.of(test("base", "Previous")))).contains(next);
     }
 
     @Test
@@ -43,7 +45,7 @@ class ScheduleTest {
         TestClass other = test("base", "Quick");
         Schedule schedule = new Schedule(List.of(other, test("broker", "Quick"), slow), List.of());
 
-        assertThat(schedule.start(null)).contains(slow);
-        assertThat(schedule.start(null)).contains(other);
+        assertThat(schedule.start(List.of())).contains(slow);
+        assertThat(schedule.start(List.of())).contains(other);
     }
 }
