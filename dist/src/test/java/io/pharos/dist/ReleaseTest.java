@@ -132,8 +132,9 @@ class ReleaseTest {
 
         String output = run(
                 release,
-                "export HOME=" + home + " MAVEN_OPTS='-XX:TieredStopAtLevel=1 -Dmaven.repo.local=" + repository + "'"
-                        + commands.replace("VERSION", VERSION));
+                "export HOME=" + home
+                        + " JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' MAVEN_OPTS='-Dmaven.repo.local="
+                        + repository + "'" + commands.replace("VERSION", VERSION));
 
         assertThat(output).containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
         assertThat(release.resolve(NAME + "/examples/spring-boot/target/orders.jar"))

@@ -32,9 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Apache RocketMQ's consumers and tools see the members of a batch topic's records as ordinary messages. */
 @Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class BatchTopicTest {
     private static final String TOPIC = "Batches";
     private static final int PER_PRODUCER = 50;
@@ -92,7 +94,7 @@ class BatchTopicTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
     void tagFilterSelectsMembers(Release release) {
         Receiver receiver = receiver(release);
         receiver.start("odd", "concurrently", release + "-odd", TOPIC, "tags=odd");
@@ -108,7 +110,7 @@ class BatchTopicTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
     void onlyTheFailedMemberIsRetriedAndThenDeadLettered(Release release) {
         Receiver receiver = receiver(release);
         String group = release + "-failing";

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -172,7 +172,7 @@ class RollingRestartTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
     void sendsRejectedBeforeTheRouteUpdateGoToTheOtherBroker(Release release) {
         String topic = ADMIN.topic(SERVER.address(), "drained-" + release, 4);
         Broker drained = BROKERS.get(0);

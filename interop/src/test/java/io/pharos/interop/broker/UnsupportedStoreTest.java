@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawConnection;
 import io.pharos.interop.peer.RawResponse;
@@ -47,7 +48,13 @@ class UnsupportedStoreTest {
             createTopics(connection);
             leaveWorkOpen(connection, apache);
         }
-        lab.mqAdmin().run(server.address(), "updateStaticTopic", "-c", "lab", "-t", "Static", "-qn", "2");
+        MqAdmin admin = lab.mqAdmin();
+        // The tool reports no failure, such as a timeout, by its exit code.
+        apache.awaiting("the static topic").until(() -> {
+            admin.run(server.address(), "updateStaticTopic", "-c", "lab", "-t", "Static", "-qn", "2");
+            return Files.readString(apache.child().directory().resolve("store/config/topicQueueMapping.json"))
+                    .contains("Static");
+        });
         apache.child().terminate();
         Path store = apache.child().directory().resolve("store");
         BrokerSpec pharos = spec.as(Broker.Kind.PHAROS).with("storePathRootDir", store.toString());

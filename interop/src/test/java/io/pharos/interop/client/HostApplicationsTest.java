@@ -3,9 +3,11 @@ package io.pharos.interop.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.interop.peer.OutsideProject;
+import io.pharos.interop.peer.Shop;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,11 +18,11 @@ class HostApplicationsTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"3.5.16", "4.2.0"})
-    void springBootApplicationPassesItsTestsBesideApachesClient(String release) throws Exception {
+    /** ReleaseTest runs these tests on the example's own Boot release. */
+    @Test
+    void springBootApplicationPassesItsTestsBesideApachesClientOnBoot4() throws Exception {
         try (OutsideProject project = new OutsideProject("spring-boot", directory)) {
-            assertThat(project.edit("3.5.16", release).build("test"))
+            assertThat(project.edit(Shop.BOOT_3, Shop.BOOT_4).build("test"))
                     .contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");
         }
     }

@@ -24,7 +24,10 @@ public final class Lab implements AutoCloseable {
 
     /** The options of the start script that affect a server's behavior. */
     static final List<String> OUR_OPTIONS = List.of(
-            "-Xmx256m", "--add-opens=java.base/java.nio=ALL-UNNAMED", "-Dio.netty.tryReflectionSetAccessible=true");
+            "-Xmx256m",
+            "-Dio.netty.leakDetection.samplingInterval=8192",
+            "--add-opens=java.base/java.nio=ALL-UNNAMED",
+            "-Dio.netty.tryReflectionSetAccessible=true");
 
     private static final int ROUTE_POLL_MILLIS = 500;
 

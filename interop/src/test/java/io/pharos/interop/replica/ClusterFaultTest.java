@@ -55,6 +55,14 @@ class ClusterFaultTest {
             .flatMap(Stream::of)
             .toList();
 
+    /** Each is a further case of another fault's kind, so only a soak run has them. */
+    private static final List<Fault> VARIATIONS = List.of(
+            Outage.KILL_BROKER,
+            Outage.ISOLATE,
+            LostFiles.LOSE_SLAVE_DISK,
+            LostFiles.LOSE_CONFIG,
+            CorruptByte.CORRUPT_KILLED_REPLICA);
+
     @TempDir
     private Path directory;
 
@@ -73,7 +81,10 @@ class ClusterFaultTest {
                         .toList());
     }
 
-    private void runFaults(boolean tiered, List<Fault> faults) throws Exception {
+    private void runFaults(boolean tiered, List<Fault> all) throws Exception {
+        List<Fault> faults = all.stream()
+                .filter(fault -> Soak.isRunning() || System.getProperty("only") != null || !VARIATIONS.contains(fault))
+                .toList();
         int rounds = Integer.getInteger("faults", Soak.count(1, 3) * faults.size());
         LOG.info("starting seed=[{}] faults=[{}] tiered=[{}]", SEED, rounds, tiered);
         Random random = new Random(SEED);

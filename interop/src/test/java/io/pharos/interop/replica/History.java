@@ -13,6 +13,7 @@ import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.Transaction;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.interop.replica.Inspector.Position;
+import io.pharos.suite.internal.Soak;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +33,10 @@ final class History implements AutoCloseable {
     static final String DELAY_LEVELS = "messageDelayLevel=3s";
 
     private static final Duration DELAY = Duration.ofSeconds(3);
-    private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
+    /** Each message costs CPU time on every replica, so only a soak run sends at the higher rate. */
+    private static final long PAUSE_NANOS =
+            Duration.ofMillis(Soak.count(50, 20)).toNanos();
+
     private static final long QUICK_NANOS = Duration.ofMillis(100).toNanos();
 
     enum Kind {

@@ -18,6 +18,7 @@ import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
+import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,7 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two regions of real processes, under load from Apache's remoting and gRPC clients and ours. */
 @Tag(Tags.CLUSTER)
+@Tag(Tags.SCALED)
 class RegionsClusterTest {
+    private static final int ROUND_TRIPS = Soak.count(1, 3);
     private static final String STREAM = "stream";
     private static final String GRPC = "grpc";
 
@@ -98,7 +101,7 @@ class RegionsClusterTest {
     }
 
     @Test
-    void threeRoundTripsLoseNothingAndADisasterLeavesTheRestInTheSavedTail() throws Exception {
+    void roundTripsLoseNothingAndADisasterLeavesTheRestInTheSavedTail() throws Exception {
         roundTrips();
         disaster();
     }
@@ -127,7 +130,10 @@ class RegionsClusterTest {
                 task -> new Thread(task, "send-grpc").start());
         try (History history = new History(nameServers, KINDS)) {
             String master = "";
-            for (String region : List.of("west", "east", "west", "east", "west", "east")) {
+            for (String region : Stream.generate(() -> Stream.of("west", "east"))
+                    .limit(ROUND_TRIPS)
+                    .flatMap(trip -> trip)
+                    .toList()) {
                 history.awaitMoreAcknowledged(200);
                 master = SmallRegion.switchTo(inspector.client, region);
                 history.awaitProgress();
