@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.broker.pull.PullSettings;
 import io.pharos.broker.send.RetryGroups.Retry;
+import io.pharos.broker.state.internal.Origin;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
@@ -85,6 +86,7 @@ class RetryingTest {
         MessageRecord waiting = broker.records(DELAYED, level - 1).get(0);
         assertThat(body(waiting)).isEqualTo("body");
         assertThat(waiting.reconsumeTimes()).isEqualTo(times + 1);
+        assertThat(waiting.preparedOffset()).isEqualTo(Origin.SEND_BACK.mark(0));
         assertThat(MessageProperties.parse(waiting.properties()))
                 .containsEntry("REAL_TOPIC", "%RETRY%g")
                 .containsEntry("RETRY_TOPIC", "T")
