@@ -20,6 +20,7 @@ import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Gate;
@@ -88,7 +89,7 @@ final class Assembly implements Contributions {
         add(storage);
         runtimeInfo.push(() -> {
             List<String> failing = failingJobs();
-            return failing.isEmpty() ? Map.of() : Map.of("pharosFailingJobs", String.join("\n", failing));
+            return failing.isEmpty() ? Map.of() : Map.of(Build.FAILING_JOBS_KEY, String.join("\n", failing));
         });
     }
 

@@ -14,6 +14,7 @@ import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.handler.NameServerRequestTable;
 import io.pharos.nameserver.handler.NameServerRequestTable.Subjects;
+import io.pharos.nameserver.internal.Health;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.MinBrokerIdChange;
 import io.pharos.nameserver.route.RouteEffects;
@@ -137,7 +138,7 @@ public final class NameServer implements AutoCloseable {
                 metrics,
                 access.rules()::gate,
                 logLimiter,
-                this::lacksQuorum,
+                new Health(this::lacksQuorum, this::failingJobs),
                 operators);
         server = RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
                 .name("nameserver")
@@ -162,6 +163,13 @@ public final class NameServer implements AutoCloseable {
         });
     }
 
+    private List<String> failingJobs() {
+        return Stream.concat(
+                        Stream.of(writer, timer, snapshotLoop, fenceLoop).flatMap(loop -> loop.failingJobs().stream()),
+                        snapshot.lastFailure().map(reason -> "route snapshot: " + reason).stream())
+                .toList();
+    }
+
     private boolean lacksQuorum() {
         Controller current = controller;
         return current != null && !current.knowsLeader();
@@ -183,9 +191,7 @@ public final class NameServer implements AutoCloseable {
         metrics.gauge(
                 "pharos_failing_jobs",
                 "Background jobs whose last run has failed.",
-                () -> Stream.of(writer, timer, snapshotLoop, fenceLoop)
-                        .mapToInt(loop -> loop.failingJobs().size())
-                        .sum());
+                () -> failingJobs().size());
         registerStateMetrics(snapshotsEnabled, clock);
         PeerSetup.start(settings, peers, fenceLoop);
 

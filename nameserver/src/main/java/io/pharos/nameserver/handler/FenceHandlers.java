@@ -1,6 +1,7 @@
 package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.fence.Fencing;
+import io.pharos.nameserver.internal.Health;
 import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.SetFence;
@@ -17,9 +18,11 @@ import java.util.concurrent.CompletionStage;
 /** Handles requests that stop and allow writes. Blocks on disk I/O. */
 final class FenceHandlers {
     private final Fencing fencing;
+    private final Health health;
     private final String run = UUID.randomUUID().toString();
 
-    FenceHandlers(Fencing fencing) {
+    FenceHandlers(Fencing fencing, Health health) {
+        this.health = health;
         this.fencing = fencing;
     }
 
@@ -41,11 +44,14 @@ final class FenceHandlers {
         return fencing.lift(request, by(exchange)).thenApply(FenceHandlers::affected);
     }
 
-    /** The response also names the build and the run, because only Pharos name servers have this request. */
+    /** The response also names the build, the run and failing jobs, because only Pharos name servers have this request. */
     Reply list() {
-        return Reply.ok(
-                Build.CURRENT.addTo(ExtFields.of(Build.RUN_KEY, run)),
-                fencing.list().encode());
+        ExtFields.Builder fields = ExtFields.builder().put(Build.RUN_KEY, run);
+        String failing = String.join("\n", health.failingJobs().get());
+        if (!failing.isEmpty()) {
+            fields.put(Build.FAILING_JOBS_KEY, failing);
+        }
+        return Reply.ok(Build.CURRENT.addTo(fields.build()), fencing.list().encode());
     }
 
     private static Reply affected(int count) {

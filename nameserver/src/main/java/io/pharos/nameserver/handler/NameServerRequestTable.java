@@ -6,6 +6,7 @@ import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fellow.Fellows;
 import io.pharos.nameserver.fence.Fencing;
+import io.pharos.nameserver.internal.Health;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.ExplanationSources;
 import io.pharos.nameserver.route.Routes;
@@ -51,6 +52,7 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.internal.OperatorCheck;
 import io.pharos.server.internal.OperatorCheck.Target;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -125,7 +127,18 @@ public final class NameServerRequestTable {
             LogLimiter logLimiter,
             BooleanSupplier lacksQuorum,
             OperatorCheck check) {
+        return of(subjects, pools, registrations, gates, logLimiter, new Health(lacksQuorum, List::of), check);
+    }
 
+    /** Builds the table of a running name server. Not part of the public API. */
+    public static RequestTable of(
+            Subjects subjects,
+            Pools pools,
+            RegistrationObserver registrations,
+            Function<RequestSpec<?>, @Nullable Gate> gates,
+            LogLimiter logLimiter,
+            Health health,
+            OperatorCheck check) {
         Routes routes = subjects.routes();
         KvStore kv = subjects.kv();
         ConfigStore<LiveSettings> config = subjects.config();
@@ -134,10 +147,10 @@ public final class NameServerRequestTable {
         BrokerHandlers broker = new BrokerHandlers(routes, subjects.owners());
         KvHandlers store = new KvHandlers(kv, logLimiter);
         ConfigHandlers settings = new ConfigHandlers(config);
-        FenceHandlers fences = new FenceHandlers(subjects.fencing());
+        FenceHandlers fences = new FenceHandlers(subjects.fencing(), health);
         PeerHandlers peers = new PeerHandlers(subjects.fellows());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
-        WatchHandlers watches = new WatchHandlers(subjects.watch(), lacksQuorum);
+        WatchHandlers watches = new WatchHandlers(subjects.watch(), health.lacksQuorum());
         return new Changes(check, admin)
                 .of(broker, fences, store, settings)
                 .onEventLoop(GetRouteInfo.SPEC, answering(query::route))

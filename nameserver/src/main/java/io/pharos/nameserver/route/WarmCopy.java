@@ -5,6 +5,7 @@ import io.pharos.base.GenerationalFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ public final class WarmCopy {
     private final GenerationalFile file;
     private final Clock clock;
     private long savedRevision = NEVER;
+    private volatile Optional<String> lastFailure = Optional.empty();
     private volatile long savedAtMillis = NEVER;
     private volatile long currentAtNanos;
     private long pauseUntilNanos;
@@ -103,11 +105,13 @@ public final class WarmCopy {
             byte[] content = routes.copy(capacity);
             capacity = content.length + content.length / 8 + FIRST_CAPACITY;
             file.write(content);
+            lastFailure = Optional.empty();
             savedRevision = revision;
             savedAtMillis = clock.wallMillis();
             currentAtNanos = now;
         } catch (IOException failure) {
             failures.incrementAndGet();
+            lastFailure = Optional.of(failure.toString());
             LOG.warn("route snapshot not written file=[{}] reason=[{}]", file.path(), failure.getMessage());
         }
         long end = clock.monotonicNanos();
@@ -127,6 +131,11 @@ public final class WarmCopy {
     /** The time since the snapshot was last known to match the routes; initially the time since startup. */
     public Duration age() {
         return Duration.ofNanos(clock.monotonicNanos() - currentAtNanos);
+    }
+
+    /** Why the last write has failed; empty after a success. */
+    public Optional<String> lastFailure() {
+        return lastFailure;
     }
 
     /** Reads and writes that failed. */

@@ -83,7 +83,7 @@ public record BrokerRuntime(KeyValues stats) {
 
     /** Each background job whose last run has failed, with the cause; empty if the broker does not report them. */
     public List<String> failingJobs() {
-        return stats.values().getOrDefault("pharosFailingJobs", "").lines().toList();
+        return stats.values().getOrDefault(Build.FAILING_JOBS_KEY, "").lines().toList();
     }
 
     /** The corrupt messages that consumers have skipped since its start; 0 if the broker does not report them. */

@@ -69,6 +69,7 @@ public final class Doctor {
                 nameServers,
                 address -> contents(address, requireNonNull(views.value().get(address)), fences.value()));
         findings.addAll(disagreements(contents.value()));
+        findings.addAll(FailingJobs.ofNameServers(client, nameServers));
         findings.addAll(OpenControllers.examine(client));
         findings.addAll(QuotaChecks.examine(client, brokers));
         Partial<Map<BrokerClient, List<Finding>>> examined =
@@ -182,12 +183,7 @@ public final class Doctor {
                     "corrupt messages that consumers have skipped since its start: " + runtime.corruptMessages(),
                     "see their positions in the broker's log, and check or replace the disk"));
         }
-        runtime.failingJobs()
-                .forEach(job -> findings.add(new Finding(
-                        Check.STORAGE,
-                        subject,
-                        "a background job fails: " + job,
-                        "the broker retries it; see its log for the details, and check its disk")));
+        findings.addAll(FailingJobs.of(subject, runtime.failingJobs()));
         return findings;
     }
 

@@ -32,6 +32,9 @@ public record Build(String version, int featureLevel) {
     /** The field in which a name server identifies its process. The value changes with each start. */
     public static final String RUN_KEY = "pharosRun";
 
+    /** The field in which a server lists its failing background jobs, one on each line. It is absent without any. */
+    public static final String FAILING_JOBS_KEY = "pharosFailingJobs";
+
     public static final Build CURRENT = new Build(ownVersion(), MAX_LEVEL);
 
     /** A build that predates feature levels. */
