@@ -67,6 +67,18 @@ final class Examples {
                 program(SINGLE, POLLING, SEND, PULL, DELETE_TOPIC, CREATE_TOPIC, SEND, PULL);
             case PUSH_CONSUMER_SKIPS_IN_RECREATED_TOPIC ->
                 program(ELECTED, PUSH, new MoveMaster(), SEND, PULL, DELETE_TOPIC, CREATE_TOPIC, SEND, PULL);
+            case START_IN_RECREATED_TOPIC_IS_NOT_STORED ->
+                program(
+                        SINGLE,
+                        FROM_LATEST,
+                        PULL,
+                        SEND,
+                        PULL,
+                        new StopConsumer(GROUP, 1),
+                        DELETE_TOPIC,
+                        CREATE_TOPIC,
+                        new SendSingly(QUEUE, 2),
+                        PULL);
             case POLLING_CONSUMER_SKIPS_AFTER_LOSS -> program(SINGLE, POLLING, LOSE, SEND, PULL);
             case LATE_CONSUMER_SKIPS_AFTER_LOSS ->
                 program(TWO_REGIONS, PUSH, LOSE, SEND, new Pull(GROUP, 2, QUEUE, 1, true), PULL);

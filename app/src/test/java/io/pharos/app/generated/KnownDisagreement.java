@@ -39,6 +39,9 @@ enum KnownDisagreement {
     /** The same promise. It holds for a push consumer only under a broker's first master, until that restarts. */
     PUSH_CONSUMER_SKIPS_IN_RECREATED_TOPIC,
 
+    /** consumers.md: a commit stores an offset. A new consumer's start at the end is taken for a late commit of the deleted topic. */
+    START_IN_RECREATED_TOPIC_IS_NOT_STORED,
+
     /** consumers.md, "After messages were lost", which lists this as a limit. */
     POLLING_CONSUMER_SKIPS_AFTER_LOSS,
 
@@ -102,6 +105,11 @@ enum KnownDisagreement {
                 staleConsumerSkips && run.isPolling() && run.has(DELETION);
             case PUSH_CONSUMER_SKIPS_IN_RECREATED_TOPIC ->
                 staleConsumerSkips && run.has(DELETION) && (run.has(NEW_MASTER) || run.hasAnywhere(LOSS));
+            case START_IN_RECREATED_TOPIC_IS_NOT_STORED ->
+                rule == Rule.COMMIT
+                        && !run.hasStaleConsumer()
+                        && run.group().application().fromLatest()
+                        && run.hasAnywhere(DELETION);
             case POLLING_CONSUMER_SKIPS_AFTER_LOSS -> staleConsumerSkips && run.isPolling() && run.has(LOSS);
             case LATE_CONSUMER_SKIPS_AFTER_LOSS ->
                 staleConsumerSkips
@@ -111,7 +119,8 @@ enum KnownDisagreement {
             case RETRY_OUTLIVES_ITS_TOPIC -> rule == Rule.NO_OTHER_RETRY && run.has(RETRY) && run.hasAnywhere(DELETION);
             case LAG_OMITS_REMOVED_QUEUE -> rule == Rule.LAG && run.hasRemovedMessages();
             case RESET_OMITS_REMOVED_QUEUE -> wrongPosition && run.hasResetAfterRemoval();
-            case PULL_HIDES_RESET_FROM_POPS -> wrongPosition && run.has(POP, any(Reset.class), PULL);
+            case PULL_HIDES_RESET_FROM_POPS ->
+                wrongPosition && rule != Rule.PULL && rule != Rule.COMMIT && run.has(POP, any(Reset.class), PULL);
             case RESEND_REPEATS_AFTER_PROMOTION ->
                 rule == Rule.DEAD_LETTERS
                         && run.topology() == Topology.TWO_REGIONS

@@ -9,6 +9,7 @@ import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.SendDelayed;
@@ -25,21 +26,31 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/** Shrunk programs that once disagreed with the manual. */
+/** Short programs for results that the product or the manual once had wrong. */
 final class Regressions {
     private static final QueueRef QUEUE = new QueueRef("orders", "a", 1);
     private static final Step CREATE_TOPIC = new CreateTopic("orders", new Topic.Settings(2, false, 0));
     private static final Step CREATE_GROUP = new CreateGroup("billing", new Group.Application(false, false), 1);
 
     private static final Map<String, Program> ALL = Map.of(
+            "a group that has popped before it pulled skips nothing after a promotion",
+            program(
+                    Topology.TWO_REGIONS,
+                    new SendSingly(QUEUE, 1),
+                    new Pop("billing", QUEUE, false, 32, true),
+                    new SendSingly(QUEUE, 1),
+                    new LoseMessages("billing", QUEUE, 2),
+                    new SendSingly(QUEUE, 3)),
             "waiting messages of a removed queue arrive in a remaining one",
-            single(
+            program(
+                    Topology.SINGLE,
                     new SendHalf(QUEUE),
                     new SendTimed(QUEUE, 2),
                     new SendDelayed(QUEUE, 1),
                     new ResizeTopic("orders", 1)),
             "a commit of the current offset keeps the receipts",
-            single(
+            program(
+                    Topology.SINGLE,
                     new SendSingly(QUEUE, 2),
                     new Pop("billing", QUEUE, false, 1, false),
                     new SetOffset("billing", QUEUE, 0),
@@ -48,9 +59,9 @@ final class Regressions {
 
     private Regressions() {}
 
-    private static Program single(Step... steps) {
+    private static Program program(Topology topology, Step... steps) {
         return new Program(
-                Topology.SINGLE,
+                topology,
                 Program.SMALL_FILES,
                 Stream.concat(Stream.of(CREATE_TOPIC, CREATE_GROUP), Stream.of(steps))
                         .toList());

@@ -76,6 +76,11 @@ public abstract class Cluster implements AutoCloseable {
         throw new UnsupportedOperationException("this topology loses nothing");
     }
 
+    /** Whether the disaster of {@link #losing} ends with the promotion of another region. */
+    public boolean hasStandby() {
+        return false;
+    }
+
     /** Null while the group has none. */
     Node master(String broker) {
         return servers.nodes().stream().filter(Node::isMaster).findFirst().orElse(null);

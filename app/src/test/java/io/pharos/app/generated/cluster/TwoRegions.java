@@ -29,6 +29,11 @@ final class TwoRegions extends Cluster {
         super.awaitServing(broker);
     }
 
+    @Override
+    public boolean hasStandby() {
+        return true;
+    }
+
     private Node standby() {
         return servers.nodes().stream()
                 .filter(node -> !node.isMaster())

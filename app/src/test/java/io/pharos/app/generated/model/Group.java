@@ -224,6 +224,16 @@ public final class Group {
         retries.deleted(topic);
     }
 
+    public boolean hasUnacknowledged() {
+        return positions.values().stream().anyMatch(Position::hasLeases);
+    }
+
+    /** After a region's promotion, every group resumes at its stored offsets, also with consumers that kept running. */
+    void promoted() {
+        positions.values().forEach(Position::promoted);
+        members.values().forEach(Member::doubtAll);
+    }
+
     /** A queue has lost its last messages. */
     void truncated(Queue queue) {
         members.values().forEach(member -> member.lost(queue.ref(), queue.end()));

@@ -121,7 +121,9 @@ public final class MachineSteps {
         public boolean isPossible(World world) {
             return world.hasGroup(group)
                     && world.isRouted(queue)
-                    && world.model.topic(queue.topic()).settings().dedupMinutes() == 0;
+                    && world.model.topic(queue.topic()).settings().dedupMinutes() == 0
+                    && !(world.cluster.hasStandby()
+                            && world.model.groups().stream().anyMatch(Group::hasUnacknowledged));
         }
 
         @Override
@@ -136,6 +138,9 @@ public final class MachineSteps {
                 PullSteps.pull(world, world.model.group(group), 1, target, count);
             });
             world.model.lose(target, end);
+            if (world.cluster.hasStandby()) {
+                world.model.promote();
+            }
             world.reconnect();
         }
     }
