@@ -36,7 +36,7 @@ enum KnownDisagreement {
     /** compatibility.md: running consumers read a recreated topic from its first message. */
     POLLING_CONSUMER_SKIPS_IN_RECREATED_TOPIC,
 
-    /** The same promise. It holds for a push consumer only under a broker's first master, until that restarts. */
+    /** The same promise. It holds only for a group's first push consumer, and under a master that has never changed. */
     PUSH_CONSUMER_SKIPS_IN_RECREATED_TOPIC,
 
     /** consumers.md: a commit stores an offset. A new consumer's start at the end is taken for a late commit of the deleted topic. */
@@ -104,13 +104,16 @@ enum KnownDisagreement {
             case POLLING_CONSUMER_SKIPS_IN_RECREATED_TOPIC ->
                 staleConsumerSkips && run.isPolling() && run.has(DELETION);
             case PUSH_CONSUMER_SKIPS_IN_RECREATED_TOPIC ->
-                staleConsumerSkips && run.has(DELETION) && (run.has(NEW_MASTER) || run.hasAnywhere(LOSS));
+                staleConsumerSkips
+                        && run.has(DELETION)
+                        && (run.has(NEW_MASTER.or(KnownDisagreement::isSecondConsumer)) || run.hasAnywhere(LOSS));
             case START_IN_RECREATED_TOPIC_IS_NOT_STORED ->
                 rule == Rule.COMMIT
                         && !run.hasStaleConsumer()
                         && run.group().application().fromLatest()
                         && run.hasAnywhere(DELETION);
-            case POLLING_CONSUMER_SKIPS_AFTER_LOSS -> staleConsumerSkips && run.isPolling() && run.has(LOSS);
+            case POLLING_CONSUMER_SKIPS_AFTER_LOSS ->
+                staleConsumerSkips && run.isPolling() && run.has(LOSS) && run.topology() != Topology.TWO_REGIONS;
             case LATE_CONSUMER_SKIPS_AFTER_LOSS ->
                 staleConsumerSkips
                         && (run.has(LOSS, NEW_MASTER.or(KnownDisagreement::isSecondConsumer)) || run.hasTwoLosses());

@@ -16,6 +16,8 @@ import io.pharos.app.generated.step.ProducerSteps.SendDelayed;
 import io.pharos.app.generated.step.ProducerSteps.SendHalf;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.ProducerSteps.SendTimed;
+import io.pharos.app.generated.step.PullSteps.Pull;
+import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
@@ -26,7 +28,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/** Short programs for results that the product or the manual once had wrong. */
+/** Short programs that must agree with the manual, such as those of fixed faults. */
 final class Regressions {
     private static final QueueRef QUEUE = new QueueRef("orders", "a", 1);
     private static final Step CREATE_TOPIC = new CreateTopic("orders", new Topic.Settings(2, false, 0));
@@ -36,11 +38,20 @@ final class Regressions {
             "a group that has popped before it pulled skips nothing after a promotion",
             program(
                     Topology.TWO_REGIONS,
+                    new CreateGroup("audit", new Group.Application(true, false), 1),
                     new SendSingly(QUEUE, 1),
-                    new Pop("billing", QUEUE, false, 32, true),
+                    new Pop("audit", QUEUE, false, 32, true),
                     new SendSingly(QUEUE, 1),
-                    new LoseMessages("billing", QUEUE, 2),
+                    new LoseMessages("audit", QUEUE, 2),
                     new SendSingly(QUEUE, 3)),
+            "a group that starts at the end reads an added queue whole",
+            program(
+                    Topology.SINGLE,
+                    new CreateGroup("audit", new Group.Application(false, true), 1),
+                    new Pull("audit", 1, QUEUE, 1, true),
+                    new StopConsumer("audit", 1),
+                    new ResizeTopic("orders", 3),
+                    new SendSingly(new QueueRef("orders", "a", 2), 2)),
             "waiting messages of a removed queue arrive in a remaining one",
             program(
                     Topology.SINGLE,
