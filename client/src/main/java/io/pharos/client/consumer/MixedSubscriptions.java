@@ -82,11 +82,11 @@ final class MixedSubscriptions {
         } else {
             if (differences.isEmpty()) {
                 LOG.error(
-                        "subscriptions differ in the group, {}; give each application its own group group=[{}]"
-                                + " difference=[{}]",
+                        "subscriptions differ in the group effect=[{}] group=[{}] difference=[{}]"
+                                + " remedy=[give each application its own group]",
                         dividesByTopic
-                                ? "so retries can reach the wrong member and filters can skip messages"
-                                : "so this consumer does not receive all its messages",
+                                ? "retries can reach the wrong member and filters can skip messages"
+                                : "this consumer does not receive all its messages",
                         context.settings.group(),
                         difference.replaceAll("\\p{Cc}", "?"));
             }

@@ -332,7 +332,7 @@ class ClientCompatibilityTest {
             client.consumer("two-topics").subscribe(topic("Parcels", 2)).listen(message -> {});
 
             await().untilAsserted(() -> assertThat(log.of("subscriptions differ in the group"))
-                    .filteredOn(line -> line.contains("give each application its own group group=[two-topics]"))
+                    .filteredOn(line -> line.contains("group=[two-topics]"))
                     .hasSize(2));
         }
     }
