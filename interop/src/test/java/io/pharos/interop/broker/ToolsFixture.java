@@ -82,6 +82,8 @@ final class ToolsFixture {
         }
         // This sub-command works only once in a process, because it keeps a client that it has shut down.
         try (MqAdmin fresh = lab.mqAdmin()) {
+            // The first command of a process also prints the set-up of its logging.
+            fresh.run(server.address(), "clusterList");
             return fresh.run(seconds, server.address(), words(line));
         }
     }
