@@ -48,7 +48,7 @@ public final class Runner {
     private Runner(Path root, List<String> arguments) throws IOException {
         this.root = root;
         this.arguments = arguments;
-        this.concurrency = new Concurrency(cores(), limit("test.forks", 2 * cores()));
+        this.concurrency = new Concurrency(cores(), limit("test.forks", 2 * cores() + 1));
         this.schedule = new Schedule(
                 select(),
                 List.of(
