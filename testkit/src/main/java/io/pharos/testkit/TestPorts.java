@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * Ports for servers that cannot bind port 0, without a race between picking and binding.
  *
  * <p>They lie below the ephemeral range, so no outgoing connection takes one. They come in blocks of four: a broker's
- * VIP port, a marker, its port and its HA port. This JVM listens on the marker until it exits, which keeps other tests,
+ * VIP port, a marker, its port and its HA port. This JVM listens on the marker until the test class ends, which keeps other tests,
  * in any process, out of the block. The port 10,000 higher, the default for metrics, is reserved with it.
  */
 public final class TestPorts {
@@ -22,11 +22,11 @@ public final class TestPorts {
     private static final int BLOCKS = 1_900;
     private static final int METRICS_DISTANCE = 10_000;
     private static final int ATTEMPTS = 1_000;
-    private static final Collection<ServerSocket> MARKERS = new ConcurrentLinkedQueue<>();
+    private static final Queue<ServerSocket> MARKERS = new ConcurrentLinkedQueue<>();
 
     private TestPorts() {}
 
-    /** A free port that stays reserved for this JVM, over server restarts too. */
+    /** A free port that stays reserved for this test class, over server restarts too. */
     public static int reserve() {
         IOException last = new IOException("no attempt");
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -42,6 +42,20 @@ public final class TestPorts {
             }
         }
         throw new UncheckedIOException("no free block of ports from " + LOWEST, last);
+    }
+
+    static int reservations() {
+        return MARKERS.size();
+    }
+
+    static void releaseAll() {
+        for (ServerSocket marker = MARKERS.poll(); marker != null; marker = MARKERS.poll()) {
+            try {
+                marker.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot release a port", e);
+            }
+        }
     }
 
     private static ServerSocket listen(int port) throws IOException {
