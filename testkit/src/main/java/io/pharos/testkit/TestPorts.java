@@ -48,7 +48,8 @@ public final class TestPorts {
         return MARKERS.size();
     }
 
-    static void releaseAll() {
+    /** Ends all reservations of this JVM. A class that starts thousands of servers calls it once they have all stopped. */
+    public static void releaseAll() {
         for (ServerSocket marker = MARKERS.poll(); marker != null; marker = MARKERS.poll()) {
             try {
                 marker.close();

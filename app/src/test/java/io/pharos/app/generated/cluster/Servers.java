@@ -120,5 +120,6 @@ final class Servers implements AutoCloseable {
                 .forEach(CompletableFuture::join);
         nodes.forEach(Node::stop);
         Directories.delete(directory);
+        TestPorts.releaseAll();
     }
 }
