@@ -53,9 +53,7 @@ public final class Offsets {
     /** Held while the file is written, and during changes that must be on disk before they become visible. */
     private final Object writeLock = new Object();
 
-    /**
-     * Whether memory may be ahead of the file. Set after a change; cleared before the table is collected for a write.
-     */
+    /** Whether memory may be ahead of the file. Set after a change; cleared before the table is collected for a write. */
     private volatile boolean changed;
 
     /** The entries that the journal lacks. A key is added after the change, and removed before the entry is collected. */
@@ -355,9 +353,7 @@ public final class Offsets {
         return pop.orElse(PopProgress.NONE).finishedAfter(group, topic, queueId, offset);
     }
 
-    /**
-     * The next offset to deliver to a group from a queue; empty if it has received nothing since startup or a reset.
-     */
+    /** The next offset to deliver to a group from a queue; empty if it has received nothing since startup or a reset. */
     public OptionalLong findPulled(String group, String topic, int queueId) {
         Progress progress = table.find(new GroupTopic(group, topic));
         return progress == null ? OptionalLong.empty() : progress.pull(queueId);
@@ -410,6 +406,13 @@ public final class Offsets {
             store("copy to group[" + Quoted.bounded(to) + "]", copies, Progress::replace);
         }
         return copies.values().stream().mapToInt(Map::size).sum();
+    }
+
+    /** Removes a group's offsets and receipts in one topic. Stored as a replacement by no offsets. Fails as {@link #copy}. */
+    public void forget(String group, String topic) {
+        GroupTopic key = new GroupTopic(group, topic).checked();
+        pop.orElse(PopProgress.NONE).forget(group, topic);
+        store("removal of " + key.describe(), Map.of(key, new TreeMap<>()), Progress::replace);
     }
 
     /** The topics in which a group has offsets. */

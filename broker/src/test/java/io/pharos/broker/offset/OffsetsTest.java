@@ -587,6 +587,21 @@ class OffsetsTest {
     }
 
     @Test
+    void forgetRemovesOneGroupFromOneTopic() throws Exception {
+        offsets.reset("G", "T", 0, 20);
+        offsets.commit("G", "U", 0, 5);
+        offsets.commit("H", "T", 0, 50);
+        offsets.note();
+
+        offsets.forget("G", "T");
+
+        assertThat(offsets.topicsOf("G")).containsExactly("U");
+        assertThat(open().topicsOf("G")).containsExactly("U");
+        assertThat(offsets.groupsOf("T")).containsExactly("H");
+        assertThat(offsets.findReset("G", "T", 0)).isEmpty();
+    }
+
+    @Test
     void pullPositionIsNotAConsumerOffset() {
         offsets.pulled("G", "T", 0, 0, 30);
 
