@@ -27,6 +27,7 @@ public final class OutsideProject implements AutoCloseable {
             "broker-core",
             "broker",
             "client",
+            "admin",
             "junit",
             "spring-boot-starter",
             "spring-boot-test");
