@@ -13,11 +13,22 @@ final class Dice {
     private final SplittableRandom random;
     private final Topology topology;
     private final int focusPercent;
+    private final int secondMemberPercent;
+    private QueueRef queue;
+    private String group;
 
     Dice(long seed, Topology topology) {
         random = new SplittableRandom(seed);
         this.topology = topology;
         focusPercent = oneOf(30, 70, 95);
+        secondMemberPercent = oneOf(0, 20, 50);
+        chooseNames();
+    }
+
+    /** Chooses the queue and the group of the next steps. */
+    void chooseNames() {
+        queue = new QueueRef(mostlyFirst(World.TOPICS), any(topology.brokers()), mostlyFirst(List.of(1, 0, 2, 3)));
+        group = mostlyFirst(World.GROUPS);
     }
 
     boolean chance(int percent) {
@@ -46,27 +57,27 @@ final class Dice {
     }
 
     String topic() {
-        return mostlyFirst(World.TOPICS);
+        return queue.topic();
     }
 
     String group() {
-        return mostlyFirst(World.GROUPS);
+        return group;
     }
 
-    String otherGroup(String group) {
-        return World.GROUPS.get(1 - World.GROUPS.indexOf(group));
+    String otherGroup(String name) {
+        return World.GROUPS.get(1 - World.GROUPS.indexOf(name));
     }
 
     String broker() {
-        return any(topology.brokers());
+        return queue.broker();
     }
 
     QueueRef queue() {
-        return new QueueRef(topic(), broker(), mostlyFirst(List.of(1, 0, 2, 3)));
+        return queue;
     }
 
     int member() {
-        return chance(80) ? 1 : 2;
+        return chance(secondMemberPercent) ? 2 : 1;
     }
 
     int age() {
@@ -82,6 +93,6 @@ final class Dice {
     }
 
     Group.Application application() {
-        return new Group.Application(chance(30), chance(25));
+        return new Group.Application(chance(30), chance(30));
     }
 }

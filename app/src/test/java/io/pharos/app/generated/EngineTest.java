@@ -11,6 +11,7 @@ import io.pharos.app.generated.step.Step;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +29,10 @@ class EngineTest {
         Program program = Generator.generate(Topology.SINGLE, 7);
         List<Step> needed = Stream.of(1, 40, 41, 97).map(program.steps()::get).toList();
 
-        List<Integer> kept =
-                Shrinker.shrink(program, candidate -> candidate.steps().containsAll(needed));
+        List<Integer> kept = Shrinker.shrink(
+                program,
+                IntStream.range(0, 100).boxed().toList(),
+                candidate -> candidate.steps().containsAll(needed));
 
         assertThat(program.keeping(kept).steps()).containsExactlyInAnyOrderElementsOf(Set.copyOf(needed));
     }

@@ -10,46 +10,87 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
-/** Makes a program from a seed. Each seed has its own half of the kinds of step, and its own weights and settings. */
+/** Makes a program from a seed. Each seed has its own features, kinds of step, weights and settings. */
 final class Generator {
-    private static final int STEPS = 100;
+    /** Starting, checking and stopping the servers costs as much as about 60 steps. */
+    private static final int STEPS = 150;
 
-    private Generator() {}
+    private final Dice dice;
+    private final Set<Feature> features;
+    private final int chainPercent;
 
-    static Program generate(Topology topology, long seed) {
-        Dice dice = new Dice(seed, topology);
-        Map<String, String> settings = new TreeMap<>(Program.SMALL_FILES);
-        settings.put("flushDiskType", dice.chance(20) ? "SYNC_FLUSH" : "ASYNC_FLUSH");
-        settings.put("flushConsumerOffsetInterval", Integer.toString(dice.oneOf(200, 5_000)));
-        List<StepKind> urn = urn(topology, dice);
-        List<Step> steps = new ArrayList<>();
-        World.TOPICS.forEach(topic -> steps.add(StepKinds.createTopic(dice, topic)));
-        World.GROUPS.forEach(group -> steps.add(StepKinds.createGroup(dice, group)));
-        while (steps.size() < STEPS) {
-            Step step = dice.any(urn).draw().apply(dice);
-            steps.add(step);
-            // A name is soon used again, or most later steps would be impossible.
-            if (step instanceof DeleteTopic && dice.chance(90)) {
-                steps.add(StepKinds.createTopic(dice, step.topic()));
-            } else if (step instanceof DeleteGroup && dice.chance(90)) {
-                steps.add(StepKinds.createGroup(dice, step.group()));
-            }
-        }
-        return new Program(topology, settings, List.copyOf(steps));
-    }
+    /** Each kind as often as its weight. */
+    private final List<StepKind> urn = new ArrayList<>();
 
-    /** Each kind as often as its weight. Without sends, or without a topology's own steps, a program would show little. */
-    private static List<StepKind> urn(Topology topology, Dice dice) {
-        List<StepKind> urn = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
+
+    private Generator(Topology topology, long seed) {
+        dice = new Dice(seed, topology);
+        features = Feature.draw(dice);
+        chainPercent = dice.oneOf(20, 50, 80);
         for (StepKind kind : StepKinds.ALL) {
-            boolean essential = kind.type() == SendSingly.class
-                    || (topology != Topology.SINGLE && kind.topologies().size() < Topology.values().length);
-            if (kind.topologies().contains(topology) && (essential || dice.chance(60))) {
+            // Without sends and consumers, or without a topology's own steps, a program would show little.
+            boolean isOwn = topology != Topology.SINGLE && kind.topologies().size() <= 2;
+            boolean isEssential = kind.type() == SendSingly.class || Step.Reading.class.isAssignableFrom(kind.type());
+            if (kind.topologies().contains(topology)
+                    && (isOwn || (features.contains(kind.feature()) && (isEssential || dice.chance(70))))) {
                 urn.addAll(Collections.nCopies(kind.weight() * dice.between(1, 3), kind));
             }
         }
-        return urn;
+    }
+
+    static Program generate(Topology topology, long seed) {
+        Generator generator = new Generator(topology, seed);
+        return new Program(topology, generator.settings(), generator.steps());
+    }
+
+    private Map<String, String> settings() {
+        Map<String, String> settings = new TreeMap<>(Program.SMALL_FILES);
+        settings.put("flushDiskType", dice.chance(10) ? "SYNC_FLUSH" : "ASYNC_FLUSH");
+        settings.put("flushConsumerOffsetInterval", Integer.toString(dice.oneOf(200, 5_000)));
+        return settings;
+    }
+
+    private List<Step> steps() {
+        World.TOPICS.forEach(topic -> steps.add(StepKinds.createTopic(dice, topic)));
+        World.GROUPS.forEach(group -> steps.add(StepKinds.createGroup(dice, group)));
+        while (steps.size() < STEPS) {
+            dice.chooseNames();
+            StepKind kind = dice.any(urn);
+            addPrepared(kind);
+            if (dice.chance(chainPercent)) {
+                kind.after().forEach(type -> add(kindOf(type)));
+            }
+        }
+        return List.copyOf(steps);
+    }
+
+    private void addPrepared(StepKind kind) {
+        if (!kind.before().isEmpty() && dice.chance(chainPercent)) {
+            kind.before().forEach(type -> addPrepared(kindOf(type)));
+        }
+        add(kind);
+    }
+
+    /** A deleted name is soon used again, or most later steps would be impossible. */
+    private void add(StepKind kind) {
+        Step step = kind.draw().apply(dice);
+        steps.add(step);
+        if (step instanceof DeleteTopic && dice.chance(95)) {
+            steps.add(StepKinds.createTopic(dice, step.topic()));
+        } else if (step instanceof DeleteGroup && dice.chance(95)) {
+            steps.add(StepKinds.createGroup(dice, step.group()));
+        }
+    }
+
+    /** A kind of that type, if possible one that the program has anyway. */
+    private StepKind kindOf(Class<?> type) {
+        Predicate<StepKind> fits = kind -> type.isAssignableFrom(kind.type());
+        List<StepKind> own = urn.stream().filter(fits).toList();
+        return dice.any(own.isEmpty() ? StepKinds.ALL.stream().filter(fits).toList() : own);
     }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,36 +22,48 @@ import java.util.stream.Stream;
 /**
  * One execution of a program on new servers, up to its first disagreement.
  *
+ * @param taken the indexes of the steps that were possible, also those of the final steps
  * @param transcript a line for each step that was taken, with what it has observed
  * @param disagreement null if the product has kept every promise
  */
-record Run(History history, List<String> transcript, Disagreement disagreement) {
+record Run(History history, List<Integer> taken, List<String> transcript, Disagreement disagreement) {
     /** Enough for a view that is expected to be wrong. If it was only late, the run ends early and nothing fails. */
     static final Duration SHORT_PATIENCE = Duration.ofMillis(300);
 
     /** {@code patience} is how long a view may be wrong, unless a known disagreement explains that. */
     static Run of(Program program, Path directory, Duration patience) {
+        return of(program, directory, patience, Set.of());
+    }
+
+    /** A view whose {@link #signature} was reported before gets only the short patience. */
+    static Run of(Program program, Path directory, Duration patience, Set<String> reported) {
         Model model = new Model(Clock.system().wallMillis());
         History history = new History(program.topology(), model, new ArrayList<>());
+        List<Integer> taken = new ArrayList<>();
         List<String> transcript = new ArrayList<>();
+        List<Step> steps = Stream.concat(program.steps().stream(), FinalSteps.all().stream())
+                .toList();
         Cluster cluster = program.topology().start(directory.resolve("servers"), program.settings(), model::now);
-        Function<Rule, Duration> patienceFor =
-                rule -> KnownDisagreement.explaining(rule, history).isPresent() ? SHORT_PATIENCE : patience;
+        Function<Rule, Duration> patienceFor = rule ->
+                KnownDisagreement.explaining(rule, history).isPresent() || reported.contains(signature(rule, history))
+                        ? SHORT_PATIENCE
+                        : patience;
         try (World world = new World(model, cluster, patienceFor)) {
-            for (Step step : Stream.concat(program.steps().stream(), FinalSteps.all().stream())
-                    .toList()) {
+            for (int index = 0; index < steps.size(); index++) {
+                Step step = steps.get(index);
                 if (step.isPossible(world)) {
+                    taken.add(index);
                     history.steps().add(step);
                     Disagreement found = take(step, world);
                     List<String> notes = world.takeNotes();
                     transcript.add(step.sentence() + "." + (notes.isEmpty() ? "" : "  -> " + String.join(" ", notes)));
                     if (found != null) {
-                        return new Run(history, transcript, found);
+                        return new Run(history, taken, transcript, found);
                     }
                 }
             }
         }
-        return new Run(history, transcript, null);
+        return new Run(history, taken, transcript, null);
     }
 
     private static Disagreement take(Step step, World world) {
@@ -69,6 +82,17 @@ record Run(History history, List<String> transcript, Disagreement disagreement) 
     /** Empty also without a disagreement. */
     Optional<KnownDisagreement> known() {
         return disagreement == null ? Optional.empty() : KnownDisagreement.explaining(disagreement.rule(), history);
+    }
+
+    /** Is the same for disagreements that probably have one cause. */
+    String signature() {
+        return signature(disagreement.rule(), history);
+    }
+
+    private static String signature(Rule rule, History history) {
+        return KnownDisagreement.explaining(rule, history)
+                .map(Enum::name)
+                .orElseGet(() -> rule + " in " + history.last().getClass().getSimpleName());
     }
 
     boolean failsLike(Run other) {

@@ -1,5 +1,7 @@
 package io.pharos.app.generated;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.base.Clock;
@@ -7,6 +9,7 @@ import io.pharos.suite.internal.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,17 +19,25 @@ import java.util.stream.Stream;
 /** Runs the programs of a topology: fixed seeds, fresh ones for a time, or the one that a failure has printed. */
 final class Search {
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", Patience.LONG.toSeconds()));
-    private static final Duration SHRINK_TIME = Duration.ofMinutes(5);
+    private static final Duration SHRINK_TIME = Duration.ofSeconds(Long.getLong("shrink", 300));
     private static final double SOAK_MINUTES = Double.parseDouble(System.getProperty("minutes", "2"));
 
-    /** The name of a known disagreement that is to fail like a new one. */
+    /** The names of known disagreements that are to fail like new ones, separated by commas. */
     private static final String WANTED = System.getProperty("find", "");
+
+    /** The name of a step's record. A search skips the seeds whose programs lack it. */
+    private static final String REQUIRED_STEP = System.getProperty("with");
 
     private final Class<?> test;
     private final Topology topology;
     private final Path directory;
     private final PairCoverage pairs;
     private final Map<KnownDisagreement, Integer> known = new EnumMap<>(KnownDisagreement.class);
+
+    /** The first failure of each signature. */
+    private final Map<String, AssertionError> failures = new LinkedHashMap<>();
+
+    private long cpuNanos;
     private int programs;
     private long steps;
 
@@ -38,7 +49,7 @@ final class Search {
         pairs = new PairCoverage(topology);
     }
 
-    /** Throws at the first new disagreement. An ordinary run takes this many fixed seeds. */
+    /** Throws at the end if there were new disagreements, and prints each at once. An ordinary run takes this many fixed seeds. */
     void run(int fixedSeeds) {
         if (!System.getProperty("topology", topology.name()).equals(topology.name())) {
             return;
@@ -49,8 +60,11 @@ final class Search {
                 .takeWhile(seed -> !Soak.isRunning() || since(start).compareTo(limit) < 0)
                 .forEach(this::check);
         System.out.printf(
-                "generated user topology=[%s] programs=[%d] steps=[%d] seconds=[%d] pairs=[%s] known=[%s]%n",
-                topology, programs, steps, since(start).toSeconds(), pairs, known);
+                "generated user topology=[%s] programs=[%d] steps=[%d] seconds=[%d] stepsPerCpuSecond=[%.0f] pairs=[%s] known=[%s]%n",
+                topology, programs, steps, since(start).toSeconds(), steps * 1e9 / cpuNanos, pairs, known);
+        assertAll(failures.values().stream().map(failure -> () -> {
+            throw failure;
+        }));
         pairs.check();
     }
 
@@ -58,19 +72,40 @@ final class Search {
         return Duration.ofNanos(Clock.system().monotonicNanos() - nanos);
     }
 
+    /** That of the whole process, with all servers. */
+    private static long cpuNanos() {
+        return ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .orElse(Duration.ZERO)
+                .toNanos();
+    }
+
     private void check(long seed) {
         Program program = Generator.generate(topology, seed);
+        if (REQUIRED_STEP != null
+                && program.steps().stream()
+                        .noneMatch(step -> step.getClass().getSimpleName().equals(REQUIRED_STEP))) {
+            return;
+        }
         String keep = System.getProperty("keep");
-        Run run = Run.of(keep == null ? program : program.keeping(parse(keep)), directory, PATIENCE);
+        long cpuBefore = cpuNanos();
+        Run run = Run.of(keep == null ? program : program.keeping(parse(keep)), directory, PATIENCE, failures.keySet());
+        cpuNanos += cpuNanos() - cpuBefore;
         programs++;
         steps += run.transcript().size();
         pairs.add(run.history());
         run.known().ifPresent(name -> known.merge(name, 1, Integer::sum));
         if (run.disagreement() == null
-                || run.known().filter(name -> !name.name().equals(WANTED)).isPresent()) {
+                || run.known()
+                        .filter(name -> !List.of(WANTED.split(",", -1)).contains(name.name()))
+                        .isPresent()
+                || failures.containsKey(run.signature())) {
             return;
         }
-        throw keep == null ? shrunk(seed, program, run) : failure(seed, parse(keep), run);
+        AssertionError failure = keep == null ? shrunk(seed, program, run) : failure(seed, parse(keep), run);
+        failures.put(run.signature(), failure);
+        System.out.printf("%s, in program %d: %s%n", run.signature(), programs, failure.getMessage());
     }
 
     private static List<Integer> parse(String indexes) {
@@ -81,7 +116,7 @@ final class Search {
     private AssertionError shrunk(long seed, Program program, Run first) {
         long start = Clock.system().monotonicNanos();
         AtomicReference<Run> smallest = new AtomicReference<>(first);
-        List<Integer> kept = Shrinker.shrink(program, candidate -> {
+        List<Integer> kept = Shrinker.shrink(program, first.taken(), candidate -> {
             if (since(start).compareTo(SHRINK_TIME) > 0) {
                 return false;
             }

@@ -2,7 +2,6 @@ package io.pharos.app.generated;
 
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /** Removes steps from a failing program for as long as it fails in the same way. */
 final class Shrinker {
@@ -10,15 +9,15 @@ final class Shrinker {
     private final Predicate<Program> fails;
     private List<Integer> kept;
 
-    private Shrinker(Program program, Predicate<Program> fails) {
+    private Shrinker(Program program, List<Integer> taken, Predicate<Program> fails) {
         this.program = program;
         this.fails = fails;
-        kept = IntStream.range(0, program.steps().size()).boxed().toList();
+        kept = taken.stream().filter(index -> index < program.steps().size()).toList();
     }
 
-    /** Returns the indexes of the steps that are needed. It removes whole kinds of step first, and then ever shorter ranges. */
-    static List<Integer> shrink(Program program, Predicate<Program> fails) {
-        Shrinker shrinker = new Shrinker(program, fails);
+    /** Returns the indexes of the taken steps that are needed. It removes whole kinds of step first, and then ever shorter ranges. */
+    static List<Integer> shrink(Program program, List<Integer> taken, Predicate<Program> fails) {
+        Shrinker shrinker = new Shrinker(program, taken, fails);
         shrinker.removeKinds();
         for (int length = shrinker.kept.size() / 2; length > 1; length /= 2) {
             shrinker.removeRanges(length);

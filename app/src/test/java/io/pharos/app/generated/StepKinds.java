@@ -1,5 +1,15 @@
 package io.pharos.app.generated;
 
+import static io.pharos.app.generated.Feature.DEDUPLICATION;
+import static io.pharos.app.generated.Feature.GROUP_CHANGES;
+import static io.pharos.app.generated.Feature.LOSSES;
+import static io.pharos.app.generated.Feature.OFFSET_CHANGES;
+import static io.pharos.app.generated.Feature.POP;
+import static io.pharos.app.generated.Feature.PULL;
+import static io.pharos.app.generated.Feature.RESTARTS;
+import static io.pharos.app.generated.Feature.RETRIES;
+import static io.pharos.app.generated.Feature.TOPIC_CHANGES;
+import static io.pharos.app.generated.Feature.WAITING_MESSAGES;
 import static io.pharos.app.generated.StepKind.kind;
 
 import io.pharos.app.generated.cluster.Topology;
@@ -37,6 +47,8 @@ import io.pharos.app.generated.step.PullSteps.PullRetries;
 import io.pharos.app.generated.step.PullSteps.Seek;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.Step.Reading;
+import io.pharos.app.generated.step.Step.Sending;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
@@ -50,7 +62,6 @@ import io.pharos.app.generated.step.ViewSteps.ListOpenTransactions;
 import io.pharos.app.generated.step.ViewSteps.Peek;
 import io.pharos.app.generated.step.ViewSteps.QueryOffset;
 import io.pharos.app.generated.step.ViewSteps.RunDoctor;
-import io.pharos.app.generated.step.World;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.CloneGroupOffset;
@@ -98,49 +109,80 @@ final class StepKinds {
 
     private static List<StepKind> producers() {
         return List.of(
-                kind(SendSingly.class, 24, dice -> new SendSingly(dice.queue(), dice.between(1, 4)), SendMessage.SHORT),
-                kind(SendBatch.class, 8, dice -> new SendBatch(dice.queue(), dice.between(2, 6)), SendMessage.BATCH),
-                kind(SendWithKey.class, 6, dice -> new SendWithKey(dice.queue(), "k" + dice.between(1, 2))),
-                kind(SendDelayed.class, 6, dice -> new SendDelayed(dice.queue(), dice.between(1, 3))),
-                kind(SendTimed.class, 6, dice -> new SendTimed(dice.queue(), dice.between(1, 8))),
-                kind(SendHalf.class, 6, dice -> new SendHalf(dice.queue()), ResolveTransaction.SPEC),
-                kind(RepeatSend.class, 6, dice -> new RepeatSend(dice.age())),
-                kind(Recall.class, 4, dice -> new Recall(dice.age()), RecallMessage.SPEC),
-                kind(Decide.class, 6, dice -> new Decide(dice.age(), dice.chance(70)), EndTransaction.SPEC));
+                kind(SendSingly.class, 16, dice -> new SendSingly(dice.queue(), dice.between(1, 4)), SendMessage.SHORT),
+                kind(
+                        SendBatch.class,
+                        8,
+                        dice -> new SendBatch(dice.queue(), dice.oneOf(2, 3, 6, 20)),
+                        SendMessage.BATCH),
+                kind(SendWithKey.class, 6, dice -> new SendWithKey(dice.queue(), "k" + dice.between(1, 2)))
+                        .of(DEDUPLICATION),
+                kind(SendDelayed.class, 6, dice -> new SendDelayed(dice.queue(), dice.between(1, 3)))
+                        .of(WAITING_MESSAGES),
+                kind(SendTimed.class, 6, dice -> new SendTimed(dice.queue(), dice.between(1, 8)))
+                        .of(WAITING_MESSAGES),
+                kind(SendHalf.class, 6, dice -> new SendHalf(dice.queue()), ResolveTransaction.SPEC)
+                        .of(WAITING_MESSAGES),
+                kind(RepeatSend.class, 6, dice -> new RepeatSend(dice.age()))
+                        .of(DEDUPLICATION)
+                        .needs(Sending.class),
+                kind(Recall.class, 4, dice -> new Recall(dice.age()), RecallMessage.SPEC)
+                        .of(WAITING_MESSAGES)
+                        .needs(SendTimed.class),
+                kind(Decide.class, 6, dice -> new Decide(dice.age(), dice.chance(70)), EndTransaction.SPEC)
+                        .of(WAITING_MESSAGES)
+                        .needs(SendHalf.class));
     }
 
     private static List<StepKind> consumers() {
         return List.of(
                 kind(
-                        Pull.class,
-                        20,
-                        dice -> new Pull(
-                                dice.group(), dice.member(), dice.queue(), dice.oneOf(1, 3, 32), dice.chance(60)),
-                        PullMessage.SPEC,
-                        PullMessage.LITE,
-                        HeartBeat.SPEC,
-                        GetMaxOffset.SPEC),
+                                Pull.class,
+                                20,
+                                dice -> new Pull(
+                                        dice.group(),
+                                        dice.member(),
+                                        dice.queue(),
+                                        dice.oneOf(1, 3, 32),
+                                        dice.chance(60)),
+                                PullMessage.SPEC,
+                                PullMessage.LITE,
+                                HeartBeat.SPEC,
+                                GetMaxOffset.SPEC)
+                        .of(PULL)
+                        .needs(Sending.class),
                 kind(
-                        CommitLate.class,
-                        6,
-                        dice -> new CommitLate(dice.group(), dice.member(), dice.queue()),
-                        UpdateConsumerOffset.SPEC),
-                kind(Seek.class, 4, dice -> new Seek(dice.group(), dice.member(), dice.queue(), dice.percent())),
+                                CommitLate.class,
+                                6,
+                                dice -> new CommitLate(dice.group(), dice.member(), dice.queue()),
+                                UpdateConsumerOffset.SPEC)
+                        .of(PULL),
+                kind(Seek.class, 4, dice -> new Seek(dice.group(), dice.member(), dice.queue(), dice.percent()))
+                        .of(PULL),
                 kind(
-                        StopConsumer.class,
-                        4,
-                        dice -> new StopConsumer(dice.group(), dice.member()),
-                        UnregisterClient.SPEC),
-                kind(Fail.class, 10, dice -> new Fail(dice.group(), dice.age(), dice.chance(30)), SendBack.SPEC),
-                kind(PullRetries.class, 6, dice -> new PullRetries(dice.group())),
-                kind(Pop.class, 16, StepKinds::pop, PopMessage.SPEC),
-                kind(Acknowledge.class, 8, dice -> new Acknowledge(dice.group(), dice.age()), AckMessage.SPEC),
+                                StopConsumer.class,
+                                4,
+                                dice -> new StopConsumer(dice.group(), dice.member()),
+                                UnregisterClient.SPEC)
+                        .of(PULL),
+                kind(Fail.class, 10, dice -> new Fail(dice.group(), dice.age(), dice.flip()), SendBack.SPEC)
+                        .of(RETRIES)
+                        .needs(Pull.class),
+                kind(PullRetries.class, 6, dice -> new PullRetries(dice.group()))
+                        .of(RETRIES),
+                kind(Pop.class, 16, StepKinds::pop, PopMessage.SPEC).of(POP).needs(Sending.class),
+                kind(Acknowledge.class, 8, dice -> new Acknowledge(dice.group(), dice.age()), AckMessage.SPEC)
+                        .of(POP)
+                        .needs(Pop.class),
                 kind(
-                        Postpone.class,
-                        6,
-                        dice -> new Postpone(dice.group(), dice.age(), dice.oneOf(1, 5), dice.flip()),
-                        ChangeInvisibleTime.SPEC),
-                kind(WhilePopWaits.class, 3, StepKinds::whilePopWaits, PollingInfo.SPEC));
+                                Postpone.class,
+                                6,
+                                dice -> new Postpone(dice.group(), dice.age(), dice.oneOf(1, 5), dice.flip()),
+                                ChangeInvisibleTime.SPEC)
+                        .of(POP)
+                        .needs(Pop.class),
+                kind(WhilePopWaits.class, 3, StepKinds::whilePopWaits, PollingInfo.SPEC)
+                        .of(POP));
     }
 
     /** A small pop of all queues would take them in an order that depends on the real time, and could not be replayed. */
@@ -169,35 +211,58 @@ final class StepKinds {
                         dice -> createTopic(dice, dice.topic()),
                         io.pharos.protocol.broker.CreateTopic.SPEC),
                 kind(ExtendTopic.class, 12, dice -> new ExtendTopic(dice.topic(), dice.chance(90)))
+                        .showsIn(Sending.class, Reading.class)
                         .only(Topology.TWO_GROUPS),
-                kind(ResizeTopic.class, 3, dice -> new ResizeTopic(dice.topic(), dice.between(1, 4))),
-                kind(SetDedupWindow.class, 2, dice -> new SetDedupWindow(dice.topic(), dice.oneOf(0, 3, 10))),
+                kind(ResizeTopic.class, 3, dice -> new ResizeTopic(dice.topic(), dice.between(1, 4)))
+                        .of(TOPIC_CHANGES)
+                        .needs(Reading.class)
+                        .showsIn(Sending.class, Reading.class),
+                kind(SetDedupWindow.class, 2, dice -> new SetDedupWindow(dice.topic(), dice.oneOf(0, 3, 10)))
+                        .of(DEDUPLICATION),
                 kind(
-                        DeleteTopic.class,
-                        3,
-                        dice -> new DeleteTopic(dice.topic()),
-                        DeleteTopicInBroker.SPEC,
-                        io.pharos.protocol.namesrv.DeleteTopic.SPEC),
+                                DeleteTopic.class,
+                                4,
+                                dice -> new DeleteTopic(dice.topic()),
+                                DeleteTopicInBroker.SPEC,
+                                io.pharos.protocol.namesrv.DeleteTopic.SPEC)
+                        .of(TOPIC_CHANGES)
+                        .needs(Reading.class)
+                        .showsIn(Sending.class, Sending.class, Reading.class),
                 kind(
                         CreateGroup.class,
                         1,
                         dice -> createGroup(dice, dice.group()),
                         io.pharos.protocol.broker.CreateGroup.SPEC),
-                kind(SetMaxRetries.class, 2, dice -> new SetMaxRetries(dice.group(), dice.between(0, 2))),
+                kind(SetMaxRetries.class, 2, dice -> new SetMaxRetries(dice.group(), dice.between(0, 2)))
+                        .of(GROUP_CHANGES),
                 kind(
-                        DeleteGroup.class,
-                        2,
-                        dice -> new DeleteGroup(dice.group()),
-                        io.pharos.protocol.broker.DeleteGroup.SPEC),
+                                DeleteGroup.class,
+                                2,
+                                dice -> new DeleteGroup(dice.group()),
+                                io.pharos.protocol.broker.DeleteGroup.SPEC)
+                        .of(GROUP_CHANGES)
+                        .needs(Reading.class)
+                        .showsIn(Reading.class),
                 kind(
-                        Reset.class,
-                        5,
-                        dice -> new Reset(dice.group(), dice.topic(), dice.any(List.of(Reset.Target.values()))),
-                        InvokeBrokerToResetOffset.SPEC,
-                        SearchOffsetByTimestamp.SPEC),
-                kind(CopyOffsets.class, 4, StepKinds::copyOffsets, CloneGroupOffset.SPEC),
-                kind(SetOffset.class, 4, dice -> new SetOffset(dice.group(), dice.queue(), dice.percent())),
-                kind(Resend.class, 5, dice -> new Resend(dice.group())));
+                                Reset.class,
+                                5,
+                                dice -> new Reset(dice.group(), dice.topic(), dice.any(List.of(Reset.Target.values()))),
+                                InvokeBrokerToResetOffset.SPEC,
+                                SearchOffsetByTimestamp.SPEC)
+                        .of(OFFSET_CHANGES)
+                        .needs(Reading.class)
+                        .showsIn(Reading.class, Reading.class),
+                kind(CopyOffsets.class, 4, StepKinds::copyOffsets, CloneGroupOffset.SPEC)
+                        .of(OFFSET_CHANGES)
+                        .showsIn(Reading.class),
+                kind(SetOffset.class, 4, dice -> new SetOffset(dice.group(), dice.queue(), dice.percent()))
+                        .of(OFFSET_CHANGES)
+                        .needs(Reading.class)
+                        .showsIn(Reading.class),
+                kind(Resend.class, 5, dice -> new Resend(dice.group()))
+                        .of(RETRIES)
+                        .needs(Fail.class)
+                        .showsIn(Reading.class));
     }
 
     static CreateTopic createTopic(Dice dice, String topic) {
@@ -209,20 +274,28 @@ final class StepKinds {
     }
 
     private static CopyOffsets copyOffsets(Dice dice) {
-        String group = dice.any(World.GROUPS);
+        String group = dice.group();
         return new CopyOffsets(dice.otherGroup(group), group, dice.topic());
     }
 
     private static List<StepKind> machines() {
         return List.of(
                 kind(Advance.class, 10, dice -> new Advance(dice.oneOf(1, 2, 5))),
-                kind(Restart.class, 2, dice -> new Restart(dice.broker(), dice.flip()), RegisterBroker.SPEC),
-                kind(MoveMaster.class, 3, dice -> new MoveMaster(), SwitchRegion.SPEC, GetMirrorStatus.SPEC)
+                kind(Restart.class, 1, dice -> new Restart(dice.broker(), dice.flip()), RegisterBroker.SPEC)
+                        .of(RESTARTS)
+                        .needs(Reading.class)
+                        .showsIn(Sending.class, Reading.class),
+                kind(MoveMaster.class, 2, dice -> new MoveMaster(), SwitchRegion.SPEC, GetMirrorStatus.SPEC)
+                        .needs(Reading.class)
+                        .showsIn(Sending.class, Reading.class)
                         .only(Topology.ELECTED, Topology.TWO_REGIONS),
                 kind(StartBroker.class, 10, dice -> new StartBroker("b")).only(Topology.TWO_GROUPS),
                 kind(StopBroker.class, 2, dice -> new StopBroker("b"), UnregisterBroker.SPEC)
                         .only(Topology.TWO_GROUPS),
                 kind(LoseMessages.class, 2, dice -> new LoseMessages(dice.group(), dice.queue(), dice.between(1, 3)))
+                        .of(LOSSES)
+                        .needs(Reading.class)
+                        .showsIn(Sending.class, Reading.class, Reading.class)
                         .only(Topology.SINGLE, Topology.TWO_REGIONS));
     }
 
@@ -248,15 +321,18 @@ final class StepKinds {
                         6,
                         dice -> new QueryOffset(dice.group(), dice.queue()),
                         QueryConsumerOffset.SPEC),
-                kind(Peek.class, 4, dice -> new Peek(dice.group(), dice.queue()), PeekMessage.SPEC),
+                kind(Peek.class, 4, dice -> new Peek(dice.group(), dice.queue()), PeekMessage.SPEC)
+                        .of(POP),
                 kind(
                         FindMessage.class,
                         4,
                         dice -> new FindMessage(dice.topic(), dice.age()),
                         QueryMessage.SPEC,
                         FindWaitingMessages.SPEC),
-                kind(ListDeadLetters.class, 2, dice -> new ListDeadLetters(dice.group())),
-                kind(ListOpenTransactions.class, 2, dice -> new ListOpenTransactions(), ListTransactions.SPEC),
+                kind(ListDeadLetters.class, 2, dice -> new ListDeadLetters(dice.group()))
+                        .of(RETRIES),
+                kind(ListOpenTransactions.class, 2, dice -> new ListOpenTransactions(), ListTransactions.SPEC)
+                        .of(WAITING_MESSAGES),
                 kind(RunDoctor.class, 1, dice -> new RunDoctor()));
     }
 }

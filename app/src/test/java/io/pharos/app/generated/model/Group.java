@@ -164,11 +164,17 @@ public final class Group {
         members.values().forEach(member -> member.reset(queue.ref(), offset));
     }
 
-    /** Takes the offsets of another group, in the queues in which that has one. */
+    /** Replaces its offsets in a topic's queues on one broker group by those of another group, unless that has none. */
     public void copyFrom(Group source, List<Queue> queues, long now) {
-        queues.stream()
-                .filter(source.positions::containsKey)
-                .forEach(queue -> positionOrFirst(queue, now).moveTo(source.offset(queue)));
+        if (queues.stream().noneMatch(source.positions::containsKey)) {
+            return;
+        }
+        for (Queue queue : queues) {
+            positionOrFirst(queue, now).moveTo(source.offset(queue));
+            if (source.position(queue) == null) {
+                positions.remove(queue);
+            }
+        }
     }
 
     /** A pop gives the group a position in each queue that its topic has on that broker group. */

@@ -121,8 +121,12 @@ public final class GroupSteps {
         public void run(World world) {
             Topic copied = world.model.topic(topic);
             world.stopMembers(world.model.group(group));
-            copied.brokers().forEach(broker -> world.tool().copyOffsets(broker, source, group, topic));
-            world.model.group(group).copyFrom(world.model.group(source), copied.queues(), world.model.now());
+            for (String broker : copied.brokers()) {
+                world.tool().copyOffsets(broker, source, group, topic);
+                world.model
+                        .group(group)
+                        .copyFrom(world.model.group(source), copied.queuesOn(broker), world.model.now());
+            }
         }
     }
 

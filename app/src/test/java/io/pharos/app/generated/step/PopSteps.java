@@ -143,7 +143,7 @@ public final class PopSteps {
 
     /** One pop, with or without the acknowledgement of all that the consumer holds in its queues. */
     public record Pop(String group, QueueRef queue, boolean allQueues, int max, boolean acknowledge)
-            implements Step.InQueue {
+            implements Step.Reading {
         @Override
         public String sentence() {
             return "Group " + group + " pops up to " + max + " from "

@@ -30,7 +30,7 @@ public final class ProducerSteps {
     }
 
     /** Single sends. */
-    public record SendSingly(QueueRef queue, int count) implements ToQueue {
+    public record SendSingly(QueueRef queue, int count) implements ToQueue, Step.Sending {
         @Override
         public String sentence() {
             return "Send " + count + " to " + queue;
@@ -45,7 +45,7 @@ public final class ProducerSteps {
     }
 
     /** One request with several messages. */
-    public record SendBatch(QueueRef queue, int count) implements ToQueue {
+    public record SendBatch(QueueRef queue, int count) implements ToQueue, Step.Sending {
         @Override
         public String sentence() {
             return "Send a batch of " + count + " to " + queue;

@@ -77,7 +77,7 @@ public final class PullSteps {
     }
 
     /** One pull, with or without a commit after it. */
-    public record Pull(String group, int member, QueueRef queue, int max, boolean commit) implements Step.InQueue {
+    public record Pull(String group, int member, QueueRef queue, int max, boolean commit) implements Step.Reading {
         @Override
         public String sentence() {
             return who(group, member) + " pulls up to " + max + " from " + queue + (commit ? " and commits" : "");

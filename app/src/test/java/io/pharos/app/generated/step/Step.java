@@ -35,4 +35,10 @@ public interface Step {
             return queue().topic();
         }
     }
+
+    /** A step that adds messages to a queue at once. */
+    interface Sending extends InQueue {}
+
+    /** A step in which a group receives messages of a queue. */
+    interface Reading extends InQueue {}
 }

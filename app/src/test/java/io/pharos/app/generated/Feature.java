@@ -1,0 +1,36 @@
+package io.pharos.app.generated;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/** The parts of the product that a seed turns on or off together, so that the steps of a program meet often. */
+enum Feature {
+    /** Every program has its steps. */
+    CORE(100),
+    PULL(75),
+    POP(55),
+    RETRIES(45),
+    WAITING_MESSAGES(35),
+    DEDUPLICATION(30),
+    OFFSET_CHANGES(50),
+    TOPIC_CHANGES(60),
+    GROUP_CHANGES(30),
+    RESTARTS(35),
+    LOSSES(40);
+
+    private final int percent;
+
+    Feature(int percent) {
+        this.percent = percent;
+    }
+
+    /** The features of one program. */
+    static Set<Feature> draw(Dice dice) {
+        Set<Feature> features = EnumSet.allOf(Feature.class);
+        features.removeIf(feature -> !dice.chance(feature.percent));
+        if (!features.contains(POP)) {
+            features.add(PULL);
+        }
+        return features;
+    }
+}
