@@ -291,7 +291,7 @@ public final class Topics {
      * Creates retry or dead letter topics in one write. Existing topics are not changed.
      *
      * @param queues the number of queues, by topic
-     * @throws RequestFailed with code 1 if they could not be stored; nothing has changed then
+     * @throws RequestFailed with code 1 if they could not be stored, or 14 unless the log accepts records; nothing has changed then
      */
     public void createForRetries(Map<String, Integer> queues) {
         synchronized (writeLock) {
@@ -301,18 +301,8 @@ public final class Topics {
                     created.put(topic, forRetries(topic, count));
                 }
             });
-            ChangeLog log = changeLog;
-            String subject = created.size() + " topics for retries";
-            if (created.isEmpty()) {
-                return;
-            } else if (log == null || log.isWritable()) {
-                store(subject, created);
-            } else {
-                // Consumers send heartbeats to slaves too, and may reach one before the master.
-                store(subject, created, () -> {
-                    state.change(created, List.of());
-                    log.changedLocally();
-                });
+            if (!created.isEmpty()) {
+                store(created.size() + " topics for retries", created);
             }
         }
     }

@@ -48,7 +48,7 @@ public final class ClientsFeature implements Feature {
     private static final int HEAP_PER_QUEUE = 2_048;
 
     private final BrokerConfig config;
-    private final Role role;
+    private final StorageFeature storage;
     private final Scheduler background;
     private final QueueLocks locks;
     private final LockOwners lockOwners;
@@ -74,7 +74,7 @@ public final class ClientsFeature implements Feature {
             Executor caughtUp) {
         config = context.config().get();
         Clock clock = context.clock();
-        role = storage.role();
+        this.storage = storage;
         background = context.background();
         MemoryBudget memory = context.memory();
         locks = new QueueLocks(
@@ -92,7 +92,7 @@ public final class ClientsFeature implements Feature {
                 clients,
                 queues,
                 after,
-                rules(groups, topics, role),
+                rules(groups, topics, storage.role()),
                 clock,
                 memory.open("checked_queues", MemoryBudget.Kind.TRANSIENT, HEAP_PER_QUEUE / 8));
         clients.limitBy(memory.open("heartbeats", MemoryBudget.Kind.TRANSIENT, 1));
@@ -131,8 +131,9 @@ public final class ClientsFeature implements Feature {
         return clients.members(stuck.pulled());
     }
 
-    Role role() {
-        return role;
+    /** False on a slave, and on a master that lacks replicas or is handing over. */
+    boolean isLogWritable() {
+        return storage.store().fenced().isEmpty();
     }
 
     public Clients registry() {

@@ -34,7 +34,7 @@ public final class GroupAdmission implements HeartbeatGroups {
     private final Groups groups;
     private final Topics topics;
     private final Executor creating;
-    private final BooleanSupplier isMaster;
+    private final BooleanSupplier isLogWritable;
     private final Supplier<CompletionStage<@Nullable Void>> registered;
 
     /** The groups whose creation is pending. */
@@ -58,25 +58,27 @@ public final class GroupAdmission implements HeartbeatGroups {
             Topics topics,
             Executor creating,
             Supplier<CompletionStage<@Nullable Void>> registered,
-            BooleanSupplier isMaster) {
-        this.isMaster = isMaster;
+            BooleanSupplier isLogWritable) {
+        this.isLogWritable = isLogWritable;
         this.registered = registered;
         this.groups = groups;
         this.topics = topics;
         this.creating = creating;
     }
 
-    private boolean existsWithRetryTopic(String group) {
-        return groups.find(group) != null && topics.find(Names.RETRY + group) != null;
+    /** A retry topic is created only by a record. Otherwise the other replicas might never get it. */
+    private boolean isComplete(String group) {
+        return groups.find(group) != null
+                && (topics.find(Names.RETRY + group) != null || !isLogWritable.getAsBoolean());
     }
 
     @Override
     public CompletionStage<?> create(Collection<Membership> consumers, String host) {
         // A pop consumer may never reach the master, so what a slave created for it would exist only there.
         List<String> missing = consumers.stream()
-                .filter(consumer -> !"CONSUME_POP".equals(consumer.consumeType()) || isMaster.getAsBoolean())
+                .filter(consumer -> !"CONSUME_POP".equals(consumer.consumeType()) || isLogWritable.getAsBoolean())
                 .map(Membership::group)
-                .filter(group -> !existsWithRetryTopic(group))
+                .filter(group -> !isComplete(group))
                 .toList();
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -112,7 +114,7 @@ public final class GroupAdmission implements HeartbeatGroups {
         Set<String> batch = new TreeSet<>(missing);
         batch.addAll(pending);
         try {
-            if (!batch.stream().allMatch(this::existsWithRetryTopic)) {
+            if (!batch.stream().allMatch(this::isComplete)) {
                 createAll(batch);
             }
         } finally {
@@ -122,6 +124,9 @@ public final class GroupAdmission implements HeartbeatGroups {
 
     private void createAll(Set<String> names) {
         groups.createAll(names);
+        if (!isLogWritable.getAsBoolean()) {
+            return;
+        }
         Map<String, Integer> retries = new TreeMap<>();
         for (String name : names) {
             GroupConfig group = groups.find(name);

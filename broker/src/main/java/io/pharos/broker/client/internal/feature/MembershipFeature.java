@@ -73,7 +73,7 @@ public record MembershipFeature(
                 query(QuerySubscriptionByConsumer.SPEC)
                         .onGroupAndNamedTopic(QuerySubscriptionByConsumer::group, QuerySubscriptionByConsumer::topic));
         GroupAdmission admission = new GroupAdmission(
-                groups, topics, broker.pool(Pool.CREATING), nameServers::announced, clients.role()::isMaster);
+                groups, topics, broker.pool(Pool.CREATING), nameServers::announced, clients::isLogWritable);
         new ClientHandlers(clients.registry(), clients.locks(), admission, clients.stuck(), pulling::subscribed)
                 .enter(table, broker.pool(Pool.ADMIN), filters, context.clock());
         table.intercept(LockQueues.LOCK.code(), clients.lockOwners())

@@ -202,7 +202,7 @@ class GroupAdmissionTest {
     }
 
     @Test
-    void slaveCreatesNothingForAPopConsumer() throws IOException {
+    void brokerThatCannotAppendCreatesOnlyThePullConsumersGroup() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
                 broker.groups,
@@ -219,6 +219,7 @@ class GroupAdmissionTest {
 
         assertThat(broker.groups.find("popping")).isNull();
         assertThat(broker.topics.find("%RETRY%popping")).isNull();
-        assertThat(broker.topics.find("%RETRY%pulling")).isNotNull();
+        assertThat(broker.groups.find("pulling")).isNotNull();
+        assertThat(broker.topics.find("%RETRY%pulling")).isNull();
     }
 }
