@@ -72,7 +72,8 @@ class UnopenedQueuesTest {
     void startupAndPeriodicWritesOpenNoQueue() {
         assertThat(opened()).isZero();
         assertThat(files.offsets().find("G", "T0", 0)).hasValue(1);
-        assertThat(opened()).isOne();
+        assertThat(opened()).isZero();
+        files.offsets().commit("G", "T0", 0, 0, true);
         files.offsets().persist();
         assertThat(opened()).isOne();
     }

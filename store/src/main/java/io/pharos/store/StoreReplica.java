@@ -253,8 +253,18 @@ final class StoreReplica implements ReplicaLog {
     }
 
     @Override
-    public void beginTerm() {
-        queues.start();
+    public long queueEndBefore(String topic, int queueId, long logOffset) throws IOException {
+        ConsumeQueue queue = queues.find(topic, queueId);
+        try {
+            return queue == null ? 0 : queue.endBefore(logOffset);
+        } finally {
+            queues.trim();
+        }
+    }
+
+    @Override
+    public long queueEndAtLeast(String topic, int queueId) {
+        return Math.max(0, queues.endAtLeast(new QueueKey(topic, queueId)));
     }
 
     @Override

@@ -1,9 +1,7 @@
 package io.pharos.app.generated;
 
-import static io.pharos.app.generated.cluster.Topology.ELECTED;
 import static io.pharos.app.generated.cluster.Topology.SINGLE;
 import static io.pharos.app.generated.cluster.Topology.TWO_GROUPS;
-import static io.pharos.app.generated.cluster.Topology.TWO_REGIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.app.generated.cluster.Patience;
@@ -14,9 +12,6 @@ import io.pharos.app.generated.model.Topic;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.Resend;
 import io.pharos.app.generated.step.GroupSteps.Reset;
-import io.pharos.app.generated.step.GroupSteps.SetOffset;
-import io.pharos.app.generated.step.MachineSteps.LoseMessages;
-import io.pharos.app.generated.step.MachineSteps.MoveMaster;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
 import io.pharos.app.generated.step.PopSteps.Pop;
@@ -30,7 +25,6 @@ import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
 import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
 import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
-import io.pharos.app.generated.step.ViewSteps.Peek;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,12 +38,10 @@ final class Examples {
     private static final Step CREATE_TOPIC = new CreateTopic(TOPIC, new Topic.Settings(2, false, 0));
     private static final Step DELETE_TOPIC = new DeleteTopic(TOPIC);
     private static final Step PUSH = new CreateGroup(GROUP, new Group.Application(false, false), 1);
-    private static final Step POLLING = new CreateGroup(GROUP, new Group.Application(true, false), 1);
     private static final Step FROM_LATEST = new CreateGroup(GROUP, new Group.Application(false, true), 1);
     private static final Step SEND = new SendSingly(QUEUE, 3);
     private static final Step PULL = new Pull(GROUP, 1, QUEUE, 32, true);
     private static final Step POP = new Pop(GROUP, QUEUE, false, 32, true);
-    private static final Step LOSE = new LoseMessages(GROUP, QUEUE, 2);
 
     private Examples() {}
 
@@ -63,25 +55,6 @@ final class Examples {
 
     static Program of(KnownDisagreement known) {
         return switch (known) {
-            case POLLING_CONSUMER_SKIPS_IN_RECREATED_TOPIC ->
-                program(SINGLE, POLLING, SEND, PULL, DELETE_TOPIC, CREATE_TOPIC, SEND, PULL);
-            case PUSH_CONSUMER_SKIPS_IN_RECREATED_TOPIC ->
-                program(ELECTED, PUSH, new MoveMaster(), SEND, PULL, DELETE_TOPIC, CREATE_TOPIC, SEND, PULL);
-            case START_IN_RECREATED_TOPIC_IS_NOT_STORED ->
-                program(
-                        SINGLE,
-                        FROM_LATEST,
-                        PULL,
-                        SEND,
-                        PULL,
-                        new StopConsumer(GROUP, 1),
-                        DELETE_TOPIC,
-                        CREATE_TOPIC,
-                        new SendSingly(QUEUE, 2),
-                        PULL);
-            case POLLING_CONSUMER_SKIPS_AFTER_LOSS -> program(SINGLE, POLLING, LOSE, SEND, PULL);
-            case LATE_CONSUMER_SKIPS_AFTER_LOSS ->
-                program(TWO_REGIONS, PUSH, LOSE, SEND, new Pull(GROUP, 2, QUEUE, 1, true), PULL);
             case RETRY_WAITS_FOR_THE_OTHER_WAY_OF_CONSUMING ->
                 program(SINGLE, PUSH, SEND, PULL, new Fail(GROUP, 0, true), new Resend(GROUP), POP, POP);
             case RETRY_OUTLIVES_ITS_TOPIC ->
@@ -96,28 +69,6 @@ final class Examples {
                         POP,
                         new ResizeTopic(TOPIC, 1),
                         new Reset(GROUP, TOPIC, Reset.Target.EARLIEST));
-            case PULL_HIDES_RESET_FROM_POPS ->
-                program(
-                        SINGLE,
-                        PUSH,
-                        SEND,
-                        POP,
-                        new Reset(GROUP, TOPIC, Reset.Target.EARLIEST),
-                        new Pull(GROUP, 1, QUEUE, 32, false),
-                        POP);
-            case RESEND_REPEATS_AFTER_PROMOTION ->
-                program(
-                        TWO_REGIONS,
-                        PUSH,
-                        SEND,
-                        PULL,
-                        new Fail(GROUP, 0, true),
-                        new Resend(GROUP),
-                        new Fail(GROUP, 0, true),
-                        LOSE,
-                        new Resend(GROUP));
-            case WAITING_POP_AND_PEEK_MISS_MOVED_OFFSET ->
-                program(SINGLE, PUSH, POP, SEND, new SetOffset(GROUP, QUEUE, 100), new Peek(GROUP, QUEUE));
             case DELETION_MISSES_STOPPED_BROKER_GROUP ->
                 program(
                         TWO_GROUPS,

@@ -3,9 +3,7 @@ package io.pharos.app.generated;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Model;
-import io.pharos.app.generated.model.Queue;
 import io.pharos.app.generated.step.GroupSteps.Reset;
-import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.PopSteps.WhilePopWaits;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
@@ -48,14 +46,6 @@ record History(Topology topology, Model model, List<Step> steps) {
         return steps.stream().anyMatch(wanted);
     }
 
-    boolean hasTwoLosses() {
-        return steps.stream().filter(LoseMessages.class::isInstance).count() > 1;
-    }
-
-    boolean isPolling() {
-        return group().application().polling();
-    }
-
     private static Stream<Step> parts(Step step) {
         return step instanceof WhilePopWaits waits ? Stream.of(step, waits.meanwhile(), step) : Stream.of(step);
     }
@@ -67,19 +57,6 @@ record History(Topology topology, Model model, List<Step> steps) {
     /** The group of the last step. */
     Group group() {
         return model.group(last().group());
-    }
-
-    /** The queues that the last step can concern. */
-    Stream<Queue> queues() {
-        return model.topics().stream()
-                .filter(topic -> mayBeEqual(topic.name(), last().topic()))
-                .flatMap(topic -> topic.queues().stream());
-    }
-
-    /** Whether a consumer of the last step's group still has an offset from a deleted topic or from lost messages. */
-    boolean hasStaleConsumer() {
-        return queues().anyMatch(
-                        queue -> group().members().values().stream().anyMatch(member -> member.isDoubted(queue.ref())));
     }
 
     /** Whether a group was reset in a topic that had fewer queues than before. */

@@ -70,6 +70,12 @@ final class Regressions {
 
     private Regressions() {}
 
+    private static Map<String, Program> programs() {
+        Map<String, Program> all = new TreeMap<>(ALL);
+        all.putAll(PositionPrograms.ALL);
+        return all;
+    }
+
     private static Program program(Topology topology, Step... steps) {
         return new Program(
                 topology,
@@ -80,15 +86,11 @@ final class Regressions {
 
     /** A test for each program on these topologies. Not even a known disagreement may occur. */
     static Stream<DynamicTest> tests(Path directory, Topology... topologies) {
-        return new TreeMap<>(ALL)
-                .entrySet().stream()
-                        .filter(entry ->
-                                List.of(topologies).contains(entry.getValue().topology()))
-                        .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
-                            Run run = Run.of(entry.getValue(), directory, Patience.LONG);
-                            assertThat(run.disagreement())
-                                    .as("%s", run.report())
-                                    .isNull();
-                        }));
+        return programs().entrySet().stream()
+                .filter(entry -> List.of(topologies).contains(entry.getValue().topology()))
+                .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
+                    Run run = Run.of(entry.getValue(), directory, Patience.LONG);
+                    assertThat(run.disagreement()).as("%s", run.report()).isNull();
+                }));
     }
 }

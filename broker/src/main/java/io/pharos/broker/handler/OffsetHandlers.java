@@ -6,10 +6,10 @@ import static io.pharos.remoting.Handler.handingOver;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.Member;
-import io.pharos.broker.offset.Commit;
 import io.pharos.broker.offset.Directory;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.Queues;
+import io.pharos.broker.position.internal.Caller;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
@@ -19,6 +19,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
@@ -89,12 +90,13 @@ public final class OffsetHandlers {
                 queried -> queues.isUnopened(queried.topic(), queried.queueId()),
                 (request, on) -> delayingErrors(() -> CompletableFuture.completedFuture(offsetOf(request))));
         table.onEventLoop(QueryConsumerOffset.SPEC, (request, on) -> delayingErrors(() -> query.handle(request, on)))
-                .onEventLoop(
-                        UpdateConsumerOffset.SPEC,
-                        handingOver(
-                                lookups,
-                                update -> queues.isUnopened(update.topic(), update.queueId()),
-                                answering(this::update)))
+                .onEventLoop(UpdateConsumerOffset.SPEC, (request, exchange) -> {
+                    Caller caller = callerOf(request, exchange);
+                    return queues.isUnopened(request.topic(), request.queueId())
+                                    || offsets.positions().mayBlock(caller, request.commitOffset())
+                            ? CompletableFuture.supplyAsync(() -> update(request, caller, exchange), lookups)
+                            : CompletableFuture.completedFuture(update(request, caller, exchange));
+                })
                 .on(
                         admin,
                         GetAllConsumerOffset.SPEC,
@@ -135,7 +137,6 @@ public final class OffsetHandlers {
                     added,
                     Command.NO_BODY);
         }
-        offsets.starting(request.consumerGroup(), request.topic(), request.queueId());
         if (isAddedQueue(request.consumerGroup(), request.topic(), request.queueId())) {
             return found(queues.minOffset(request.topic(), request.queueId()));
         }
@@ -177,9 +178,29 @@ public final class OffsetHandlers {
         return Reply.ok(new QueryConsumerOffset.Answer(offset).toExt());
     }
 
-    private Reply update(UpdateConsumerOffset request, Exchange exchange) {
+    private Caller callerOf(UpdateConsumerOffset request, Exchange exchange) {
+        Member member =
+                clients.member(request.consumerGroup(), exchange.connection().id());
+        String generation = exchange.command().ext().get(ContinuedPull.LOG_ID);
+        // After a reconnect, a consumer's commit can precede its heartbeat. A tool waits for the response.
+        boolean isTool =
+                member == null && generation == null && !exchange.command().isOneWay();
+        Caller.Kind ofConsumer = member == null || member.membership().isPushed() ? Caller.Kind.PUSH : Caller.Kind.POLL;
+        return new Caller(
+                isTool || (member == null && ContinuedPull.DELIBERATE.equals(generation))
+                        ? Caller.Kind.TOOL
+                        : ofConsumer,
+                exchange.connection(),
+                member == null ? null : member.clientId(),
+                generation,
+                request.consumerGroup(),
+                request.topic(),
+                request.queueId());
+    }
+
+    private Reply update(UpdateConsumerOffset request, Caller caller, Exchange exchange) {
         try {
-            Reply reply = commit(request, exchange);
+            Reply reply = commit(request, caller);
             // A consumer whose buffer is full does not pull, but still commits its offset.
             clients.asked(
                     request.consumerGroup(),
@@ -202,7 +223,7 @@ public final class OffsetHandlers {
         }
     }
 
-    private Reply commit(UpdateConsumerOffset request, Exchange exchange) {
+    private Reply commit(UpdateConsumerOffset request, Caller caller) {
         if (!directory.hasGroup(request.consumerGroup())) {
             throw new RequestFailed(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
@@ -212,36 +233,20 @@ public final class OffsetHandlers {
             throw new RequestFailed(
                     ResponseCode.TOPIC_NOT_EXIST, "Topic " + Quoted.bounded(request.topic()) + " not exist!");
         }
-        String group = request.consumerGroup();
-        long connectionId = exchange.connection().id();
-        Member member = clients.member(group, connectionId);
-        if (member != null || exchange.command().isOneWay()) {
-            long offset = request.commitOffset();
-            boolean maySeek = member == null || !member.membership().isPushed();
-            offsets.resumeAfterPromotion(group, request.topic(), request.queueId(), offset, offset, maySeek);
-        }
-        if (member == null ? exchange.command().isOneWay() : member.membership().isPushed()) {
-            // After a reconnect, a consumer's commit can precede its heartbeat and its first pull.
-            offsets.resumeByCommit(group, request.topic(), request.queueId(), request.commitOffset());
-        } else if (member == null) {
-            // A tool may skip messages that an earlier reset would redeliver.
-            offsets.seek(group, request.topic(), request.queueId(), request.commitOffset());
-        }
-        boolean isProgress = clients.positions()
+        boolean isContinuation = clients.positions()
                 .committed(
-                        group, new QueueName(request.topic(), request.queueId()), connectionId, request.commitOffset());
-        Commit outcome = offsets.commit(group, request.topic(), request.queueId(), request.commitOffset(), !isProgress);
-        return switch (outcome) {
-            case TAKEN, SAME -> {
-                offsets.movePops(group, request.topic(), request.queueId(), request.commitOffset());
-                yield Reply.OK;
-            }
-            case LOWER ->
+                        caller.group(),
+                        new QueueName(caller.topic(), caller.queueId()),
+                        caller.connection().id(),
+                        request.commitOffset());
+        return switch (offsets.positions().commit(caller, request.commitOffset(), isContinuation)) {
+            case STORED, UNCHANGED -> Reply.OK;
+            case OVERTAKEN ->
                 Reply.failed(
                         ResponseCode.SYSTEM_ERROR,
                         "offset " + request.commitOffset() + " is stale and was not stored: another client has moved"
                                 + " the group ahead in this queue; to rewind, reset the offset");
-            case RESET_PENDING -> okWithRemark("Offset has been previously reset");
+            case OUTDATED -> okWithRemark("Offset has been previously reset");
         };
     }
 

@@ -1,8 +1,8 @@
 package io.pharos.broker.offset;
 
-import io.pharos.broker.message.internal.TransactionFormat;
-import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
+import io.pharos.broker.position.internal.Break.Cause;
+import io.pharos.broker.position.internal.HistoryFormat;
 import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
@@ -13,23 +13,31 @@ import io.pharos.protocol.route.DataVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Consumer offsets as commit log records. A master stores consumers' commits in its table first and logs them afterwards, so
  * it does not apply those records. An operator's change takes effect when its record is confirmed, even after its request has
- * timed out. The snapshot is {@code consumerOffset.json} and the keys of the commits that only this replica may have.
+ * timed out. The snapshot is {@code consumerOffset.json}, the keys of the commits that only this replica may have, and the history.
+ *
+ * <p>The lines of the {@link HistoryFormat} are the names in a record of commits, the document in the snapshot, and a file of the
+ * export. A master uses a break at once, and logs it as soon as its log accepts records.
  */
 final class OffsetState implements ReplicatedOffsets {
     static final int DELETE_TOPIC = 2;
@@ -40,8 +48,16 @@ final class OffsetState implements ReplicatedOffsets {
     private static final int REPLACEMENT = 1;
 
     private static final int MAX_OFFSETS_PER_RECORD = 1_000;
+    private static final int MAX_LINES_PER_RECORD = 200;
+    private static final int MAX_UNLOGGED_LINES = 50_000;
+
+    private static final String HISTORY_FILE = "offsets-history";
+
+    /** A line in the snapshot of a broker that has not been the master since it started. */
+    private static final String FOLLOWER = "follower";
 
     private final Offsets offsets;
+    private final GroupPositions positions;
     private final ProgressTable table;
     private final ChangeLog log;
     private final Set<GroupTopic> local = ConcurrentHashMap.newKeySet();
@@ -52,22 +68,55 @@ final class OffsetState implements ReplicatedOffsets {
     /** What a master does when it applies the record of an operator's change. */
     private final Map<ByteBuffer, Runnable> onApply = new ConcurrentHashMap<>();
 
-    private volatile boolean master;
-    private volatile boolean isLogComplete;
-    private volatile String logId = "";
+    /** The lines of the history that a master has not appended yet. */
+    private final Queue<String> unloggedHistory = new ConcurrentLinkedQueue<>();
 
-    OffsetState(Offsets offsets, ProgressTable table, StateLog state) {
+    private volatile boolean isHistoryDue;
+    private volatile boolean master;
+    private volatile boolean hasLed;
+
+    /** Whether the store is a copy of another master's, which may have got further. */
+    private volatile boolean isCopy;
+
+    /** The break with which the next master starts, if any. */
+    private volatile Supplier<Optional<Cause>> nextBreak = () -> Optional.of(causeAtStartup());
+
+    OffsetState(Offsets offsets, ProgressTable table, GroupPositions positions, StateLog state) {
         this.offsets = offsets;
         this.table = table;
+        this.positions = positions;
         log = state.changesOf(this);
+    }
+
+    private Cause causeAtStartup() {
+        if (isCopy || log.hasCrashed()) {
+            return Cause.LOSS;
+        }
+        return log.isEmpty() ? Cause.NEW_STORE : Cause.RESTART;
+    }
+
+    @Override
+    public void setLogComplete(boolean isComplete) {
+        Cause cause = causeAtStartup() == Cause.NEW_STORE ? Cause.NEW_STORE : Cause.LOSS;
+        nextBreak = () -> isComplete ? Optional.empty() : Optional.of(cause);
     }
 
     @Override
     public void start() {
-        logId = Long.toHexString(ThreadLocalRandom.current().nextLong());
+        long end = log.end();
+        List<GroupTopic> rewound = positions.rewindLost(end);
+        local.addAll(rewound);
+        (rewound.isEmpty() ? nextBreak.get() : Optional.of(Cause.LOSS)).ifPresent(cause -> {
+            unloggedHistory.add(HistoryFormat.line(positions.addBreak(cause, end), null));
+            // An empty log stays empty. Its break goes with the first commits.
+            isHistoryDue = cause != Cause.NEW_STORE;
+        });
         master = true;
-        // This log may lack messages that consumers have read from another replica, or before a restore.
-        table.forEach((key, progress) -> progress.markUnverified());
+        hasLed = true;
+        if (!rewound.isEmpty()) {
+            offsets.applied();
+        }
+        log.changedLocally();
         List<GroupTopic> keys = List.copyOf(local);
         if (offer(keys)) {
             keys.forEach(local::remove);
@@ -77,7 +126,8 @@ final class OffsetState implements ReplicatedOffsets {
     @Override
     public void stop() {
         master = false;
-        offsets.promotion.stop();
+        isHistoryDue = false;
+        unloggedHistory.clear();
         onApply.clear();
         // The next master may never get these commits from the log, so they are forwarded to it.
         local.addAll(unreplicated());
@@ -104,40 +154,16 @@ final class OffsetState implements ReplicatedOffsets {
         return master;
     }
 
-    @Override
-    public @Nullable String logId() {
-        return master ? logId : null;
+    /** A slave's records of its clients stay with it. */
+    void logHistory(String line) {
+        if (master && unloggedHistory.size() < MAX_UNLOGGED_LINES) {
+            unloggedHistory.add(line);
+            isHistoryDue = true;
+        }
     }
 
-    @Override
-    public long intactTo(String topic, int queueId) {
-        return offsets.endAtStart(topic, queueId);
-    }
-
-    @Override
-    public void setLogComplete(boolean isComplete) {
-        isLogComplete = isComplete;
-    }
-
-    /**
-     * A slave fetches what it lacks. After an ordinary election, a consumer that is ahead has read new messages from a slave,
-     * because its route was old.
-     */
-    boolean mayLackReadMessages() {
-        return master && !isLogComplete;
-    }
-
-    @Override
-    public void resetAllToStored() {
-        offsets.promotion.start();
-        PopProgress pops = offsets.popProgress().orElse(PopProgress.NONE);
-        table.forEach((key, progress) -> {
-            if (!key.group().equals(TransactionFormat.GROUP) && !pops.poppedLast(key.group(), key.topic())) {
-                progress.reset(progress.offsets());
-                local.add(key);
-            }
-        });
-        offsets.applied();
+    boolean hasUnloggedHistory() {
+        return isHistoryDue;
     }
 
     @Override
@@ -159,12 +185,27 @@ final class OffsetState implements ReplicatedOffsets {
     boolean offer(List<GroupTopic> keys) {
         forgetConfirmed();
         keys.forEach(key -> unconfirmed.put(key, Long.MAX_VALUE));
-        boolean appended = append(keys);
+        boolean appended = ((keys.isEmpty() && !isHistoryDue) || appendHistory()) && append(keys);
         long end = log.end();
         if (appended) {
             keys.forEach(key -> unconfirmed.put(key, end));
         }
         return appended;
+    }
+
+    private synchronized boolean appendHistory() {
+        isHistoryDue = false;
+        while (!unloggedHistory.isEmpty()) {
+            List<String> lines =
+                    unloggedHistory.stream().limit(MAX_LINES_PER_RECORD).toList();
+            byte[] noOffsets = table.collect(List.of(), DataVersion.NONE).encode();
+            if (!log.offer(TableChange.encode(COMMITS, lines, noOffsets))) {
+                isHistoryDue = true;
+                return false;
+            }
+            lines.forEach(unloggedHistory::remove);
+        }
+        return true;
     }
 
     private boolean append(List<GroupTopic> keys) {
@@ -222,6 +263,8 @@ final class OffsetState implements ReplicatedOffsets {
 
     @Override
     public void adopt(ConsumerOffsets entries) {
+        // The master lacks the offsets of a topic or a group that it has deleted.
+        table.removeIf(key -> !local.contains(key) && !entries.offsets().containsKey(key.key()));
         merge(entries, false);
         log.changedLocally();
     }
@@ -256,11 +299,11 @@ final class OffsetState implements ReplicatedOffsets {
     @Override
     public void restore(byte @Nullable [] snapshot) throws IOException {
         if (snapshot != null) {
-            SnapshotFormat.unversioned("consumer offsets").read(snapshot, this::loadLocalKeys);
+            SnapshotFormat.unversioned("consumer offsets").read(snapshot, this::load);
         }
     }
 
-    private void loadLocalKeys(Decoder in) {
+    private void load(Decoder in) {
         int unusedKind = in.int8();
         for (String name : TableChange.readNames(in)) {
             GroupTopic key = GroupTopic.of(name);
@@ -268,10 +311,18 @@ final class OffsetState implements ReplicatedOffsets {
                 local.add(key);
             }
         }
+        List<String> lines =
+                StandardCharsets.UTF_8.decode(in.rest()).toString().lines().toList();
+        isCopy = lines.contains(FOLLOWER);
+        positions.generations.replace(lines);
     }
 
     @Override
     public Snapshot snapshot() {
+        List<String> lines = new ArrayList<>(positions.generations.lines());
+        if (!hasLed) {
+            lines.add(FOLLOWER);
+        }
         return () -> {
             try {
                 offsets.persist();
@@ -283,7 +334,9 @@ final class OffsetState implements ReplicatedOffsets {
                 keys.addAll(unreplicated());
             }
             return TableChange.encode(
-                    COMMITS, keys.stream().map(GroupTopic::key).toList(), new byte[0]);
+                    COMMITS,
+                    keys.stream().map(GroupTopic::key).toList(),
+                    String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
         };
     }
 
@@ -302,7 +355,10 @@ final class OffsetState implements ReplicatedOffsets {
         switch (change.kind()) {
             case DELETE_TOPIC -> change.names().forEach(table::removeTopic);
             case DELETE_GROUP -> change.names().forEach(table::removeGroup);
-            default -> merge(ConsumerOffsets.decode(change.document()), change.kind() == REPLACEMENT);
+            default -> {
+                positions.generations.apply(change.names());
+                merge(ConsumerOffsets.decode(change.document()), change.kind() == REPLACEMENT);
+            }
         }
         offsets.applied();
     }
@@ -326,23 +382,27 @@ final class OffsetState implements ReplicatedOffsets {
 
     @Override
     public boolean topicDeleted(String topic, long offset) {
-        boolean removed = !master && table.removeTopic(topic);
-        if (removed) {
+        positions.topicDeleted(topic, offset);
+        if (!master && table.removeTopic(topic)) {
             offsets.applied();
         }
-        return removed;
+        return true;
     }
 
     @Override
-    public Snapshot export(Path directory) {
+    public Snapshot export(Path directory) throws IOException {
+        Files.write(directory.resolve(HISTORY_FILE), positions.generations.lines());
         return () -> table.collect(DataVersion.NONE).encode();
     }
 
     @Override
-    public void install(byte[] snapshot, Path directory) {
+    public void install(byte[] snapshot, Path directory) throws IOException {
+        Path history = directory.resolve(HISTORY_FILE);
+        positions.generations.replace(Files.exists(history) ? Files.readAllLines(history) : List.of());
+        isCopy = true;
         local.clear();
         unconfirmed.clear();
-        table.clear();
+        table.removeIf(key -> true);
         merge(ConsumerOffsets.decode(ByteBuffer.wrap(snapshot)), true);
     }
 }

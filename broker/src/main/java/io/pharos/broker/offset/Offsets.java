@@ -6,6 +6,11 @@ import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
+import io.pharos.broker.position.internal.Break;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.Decisions.Claim;
+import io.pharos.broker.position.internal.Position;
+import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Quoted;
@@ -38,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * deletions are on disk when their methods return. A group has no offset only where it never committed one, because the
  * table does not open if its files are unreadable. In a broker, changes are commit log records and the file is a snapshot.
  *
- * <p>Thread-safe. Lookups and commits block on disk I/O only for a queue that has not been used since startup. Writes
+ * <p>Thread-safe. Commits block on disk I/O only for a queue that has not been used since startup. Writes
  * are serialized.
  */
 public final class Offsets {
@@ -48,7 +53,7 @@ public final class Offsets {
     private final QueueBounds bounds;
     private final OffsetQuota quota;
     private final ProgressTable table;
-    final PromotionGuard promotion;
+    private final GroupPositions positions;
 
     /** Held while the file is written, and during changes that must be on disk before they become visible. */
     private final Object writeLock = new Object();
@@ -68,16 +73,16 @@ public final class Offsets {
         this.file = file;
         this.bounds = bounds;
         this.quota = quota;
-        table = new ProgressTable(clock, quota);
-        promotion = new PromotionGuard(this, table, quota, bounds, clock);
-        state = log == null ? null : new OffsetState(this, table, log);
+        table = new ProgressTable(quota);
+        positions = new GroupPositions(this, table, quota, bounds, clock);
+        state = log == null ? null : new OffsetState(this, table, positions, log);
     }
 
     /**
      * Loads the table. A file that Apache RocketMQ wrote is accepted.
      *
      * @param file {@code consumerOffset.json}; its directory is created at the first write
-     * @param bounds not used until an offset is queried or committed
+     * @param bounds the queues; an offset after its queue's end is moved back to that end
      * @param clock stamps the data version
      * @param maxOffsets the maximum number of offsets, for at most a fifth as many pairs of group and topic; files that
      *     exceed it are still loaded in full
@@ -106,7 +111,10 @@ public final class Offsets {
             offsets.apply(changes);
             offsets.changed = true;
         });
-        offsets.table.forEach((key, progress) -> progress.markUnverified());
+        if (log == null) {
+            offsets.positions.addBreak(Break.Cause.LOSS, 0);
+            offsets.positions.rewindLost(0).forEach(offsets::changed);
+        }
         offsets.table.count();
         LOG.info(
                 "offsets loaded file=[{}] groupsInTopics=[{}] journalEntries=[{}]",
@@ -119,6 +127,25 @@ public final class Offsets {
     /** The table as replicated state. Needs a state log. Not part of the public API. */
     public ReplicatedOffsets replicated() {
         return Objects.requireNonNull(state, "state");
+    }
+
+    /** The rules for consumers' pulls and commits. Not part of the public API. */
+    public Positions positions() {
+        return positions;
+    }
+
+    boolean isMaster() {
+        return state == null || state.isMaster();
+    }
+
+    void logHistory(String line) {
+        if (state != null) {
+            state.logHistory(line);
+        }
+    }
+
+    PopProgress pops() {
+        return pop.orElse(PopProgress.NONE);
     }
 
     /** Marks the table as changed by a log record. */
@@ -149,55 +176,25 @@ public final class Offsets {
         void apply(Progress progress, SortedMap<Integer, Long> queues);
     }
 
-    /**
-     * Verifies an offset from an earlier run. An offset after the queue's end at startup is moved back to that end: the
-     * messages up to it were lost in a power failure, and newer messages would be skipped. The check is lazy because it
-     * opens the queue.
-     */
-    private Progress verified(GroupTopic key, Progress progress, int queueId) {
-        if (progress.isUnverified(queueId) && bounds.exists(key.topic(), queueId)) {
-            long end = endAtStart(key.topic(), queueId);
-            progress.verify(queueId, end).ifPresent(offset -> {
-                changed(key);
-                LOG.warn(
-                        "consumer offset moved back because messages were lost group=[{}] topic=[{}]"
-                                + " queue=[{}] offset=[{}] end=[{}]",
-                        Quoted.bounded(key.group()),
-                        Quoted.bounded(key.topic()),
-                        queueId,
-                        offset,
-                        end);
-            });
-        }
-        return progress;
+    private Position position(String group, String topic, int queueId) {
+        return table.position(new GroupTopic(group, topic), queueId);
     }
 
-    /** The offset above which a consumer may have read messages that were lost since. */
-    long endAtStart(String topic, int queueId) {
-        OffsetState logged = state;
-        return logged == null || logged.mayLackReadMessages() ? bounds.endAtStart(topic, queueId) : Long.MAX_VALUE;
+    private static OptionalLong optional(long offset) {
+        return offset == Position.NO_OFFSET ? OptionalLong.empty() : OptionalLong.of(offset);
     }
 
     /**
      * Returns a group's offset in a queue; empty if it has none. The target of a pending reset counts as its offset.
      */
     public OptionalLong find(String group, String topic, int queueId) {
-        GroupTopic key = new GroupTopic(group, topic);
-        Progress progress = table.find(key);
-        return progress == null
-                ? OptionalLong.empty()
-                : verified(key, progress, queueId).offset(queueId);
+        return optional(position(group, topic, queueId).offset());
     }
 
     /** All offsets of a group in a topic, by queue; a copy. */
     public SortedMap<Integer, Long> of(String group, String topic) {
-        GroupTopic key = new GroupTopic(group, topic);
-        Progress progress = table.find(key);
-        if (progress == null) {
-            return new TreeMap<>();
-        }
-        progress.unverified().forEach(queueId -> verified(key, progress, queueId));
-        return progress.offsets();
+        Progress progress = table.find(new GroupTopic(group, topic));
+        return progress == null ? new TreeMap<>() : progress.offsets();
     }
 
     /**
@@ -219,91 +216,53 @@ public final class Offsets {
      * @throws RequestFailed as {@link #commit(String, String, int, long)}
      */
     public Commit commit(String group, String topic, int queueId, long offset, boolean mayRewind) {
-        GroupTopic key = new GroupTopic(group, topic);
-        long end = key.checkedEnd("offset", bounds, queueId, offset);
-        if (!quota.tryAdd(table.find(key), queueId)) {
-            throw key.refusal(
-                    ResponseCode.SYSTEM_ERROR,
-                    "offset " + offset,
-                    queueId,
-                    "this broker stores " + quota.usage()
-                            + "; delete unused groups and topics, or give it more PHAROS_HEAP");
-        }
-        Commit outcome = verified(key, table.getOrCreate(key), queueId).commit(queueId, offset, end, mayRewind);
-
-        if (outcome == Commit.TAKEN) {
-            changed(key);
-        }
-        return outcome;
+        Claim claim = new Claim(Caller.Kind.POLL, offset, Long.MAX_VALUE, false, !mayRewind);
+        return switch (positions.commit(new GroupTopic(group, topic), queueId, claim)) {
+            case STORED -> Commit.TAKEN;
+            case UNCHANGED -> Commit.SAME;
+            case OVERTAKEN -> Commit.LOWER;
+            case OUTDATED -> Commit.RESET_PENDING;
+        };
     }
 
     /**
-     * Checks the offset at which a push consumer resumes after a broker restart. If the queue was shorter at startup,
-     * messages were lost in a power failure and their replacements would be skipped, so the group is reset to its
-     * stored offset.
-     *
-     * <p>If the group has no offset and the queue was created after startup, the consumer may come from a deleted topic
-     * of the same name. It restarts from the first message if the queue is shorter than its offset, or if the group is
-     * known to have consumed the deleted topic.
+     * Checks the offset at which a push consumer resumes. If it may be one of lost messages or of a deleted topic, and the
+     * group has not received the messages before it since, the group is reset to its stored offset.
      */
     public void resume(String group, String topic, int queueId, long offset) {
-        GroupTopic key = new GroupTopic(group, topic);
-        Progress progress = table.recall(key);
-        if (progress == null || progress.offset(queueId).isEmpty()) {
-            if ((offset > bounds.maxOffset(topic, queueId)
-                            || (progress != null && progress.hadConsumed(queueId, offset)))
-                    && endAtStart(topic, queueId) == 0
-                    && bounds.exists(topic, queueId)
-                    && table.getOrCreate(key).restartFromFirst(queueId, bounds.minOffset(topic, queueId), offset)) {
-                changed(key);
-                LOG.info(
-                        "consumer of a deleted topic restarts from the beginning group=[{}] topic=[{}]"
-                                + " queue=[{}] offset=[{}]",
-                        Quoted.bounded(group),
-                        Quoted.bounded(topic),
-                        queueId,
-                        offset);
-            }
-            return;
-        }
-        // A group that has received messages since startup has reached its offset legitimately.
-        if ((progress.pull(queueId).isEmpty() || progress.isInherited(queueId))
-                && verified(key, progress, queueId).offset(queueId).orElse(offset) < offset
-                && offset > endAtStart(topic, queueId)
-                && progress.rewind(queueId, offset)) {
-            changed(key);
-            LOG.warn(
-                    "consumer moved back because messages were lost group=[{}] topic=[{}] queue=[{}]"
-                            + " offset=[{}] to=[{}]",
-                    Quoted.bounded(group),
-                    Quoted.bounded(topic),
-                    queueId,
-                    offset,
-                    progress.findReset(queueId).orElse(offset));
-        }
-    }
-
-    /** As {@link #resume}, for a commit that arrives before the group's first pull from this master. Not part of the public API. */
-    public void resumeByCommit(String group, String topic, int queueId, long offset) {
-        Progress progress = table.find(new GroupTopic(group, topic));
-        if (progress != null && progress.isInherited(queueId)) {
-            resume(group, topic, queueId, offset);
-        }
+        positions.resume(new GroupTopic(group, topic), queueId, offset);
     }
 
     /**
-     * Resets a group whose consumer has a position from before a region's promotion. Not part of the public API.
+     * The same as {@link #resume}.
      *
-     * @param consumed the offset before which that consumer needs no message again
+     * @deprecated a broker checks each consumer by itself
      */
-    public void resumeAfterPromotion(
-            String group, String topic, int queueId, long position, long consumed, boolean maySeek) {
-        promotion.resume(new GroupTopic(group, topic), queueId, position, consumed, maySeek);
+    @Deprecated
+    public void resumeByCommit(String group, String topic, int queueId, long offset) {
+        positions.resume(new GroupTopic(group, topic), queueId, offset);
     }
 
-    /** Records that a group without an offset takes its position from this log. Not part of the public API. */
+    /**
+     * The same as {@link #resume}.
+     *
+     * @deprecated a broker checks each consumer by itself
+     */
+    @Deprecated
+    public void resumeAfterPromotion(
+            String group, String topic, int queueId, long position, long consumed, boolean maySeek) {
+        positions.resume(new GroupTopic(group, topic), queueId, position);
+    }
+
+    /**
+     * Records that a group without an offset may start anywhere in a queue, for {@link #resume}.
+     *
+     * @deprecated a broker checks each consumer by itself
+     */
+    @Deprecated
     public void starting(String group, String topic, int queueId) {
-        promotion.starting(new GroupTopic(group, topic), queueId);
+        long end = bounds.maxOffset(topic, queueId);
+        pulled(group, topic, queueId, end, end);
     }
 
     /**
@@ -313,8 +272,9 @@ public final class Offsets {
     public void followReset(String group, String topic, int queueId) {
         GroupTopic key = new GroupTopic(group, topic);
         Progress progress = table.find(key);
-        if (progress != null && progress.findReset(queueId).isPresent()) {
-            progress.followReset(queueId, bounds.maxOffset(topic, queueId));
+        if (progress != null && progress.get(queueId).isResetPending()) {
+            long end = bounds.maxOffset(topic, queueId);
+            progress.update(queueId, position -> position.followReset(end));
             changed(key);
         }
     }
@@ -324,9 +284,9 @@ public final class Offsets {
      * offset reset would redeliver, its commits are accepted again.
      */
     public void seek(String group, String topic, int queueId, long offset) {
-        Progress progress = table.recall(new GroupTopic(group, topic));
+        Progress progress = table.find(new GroupTopic(group, topic));
         if (progress != null) {
-            progress.seek(queueId, offset);
+            progress.update(queueId, position -> position.seek(offset));
         }
     }
 
@@ -334,7 +294,7 @@ public final class Offsets {
     public void pulled(String group, String topic, int queueId, long offset, long nextOffset) {
         GroupTopic key = new GroupTopic(group, topic);
         if (quota.tryAdd(table.find(key), queueId)) {
-            table.getOrCreate(key).pulled(queueId, offset, nextOffset);
+            table.getOrCreate(key).update(queueId, position -> position.delivered(offset, nextOffset));
         }
     }
 
@@ -345,18 +305,17 @@ public final class Offsets {
 
     /** Lets pops continue at an offset that a client has committed. */
     public void movePops(String group, String topic, int queueId, long offset) {
-        pop.orElse(PopProgress.NONE).offsetCommitted(group, topic, queueId, offset);
+        pops().offsetCommitted(group, topic, queueId, offset);
     }
 
     /** How many messages at or after its offset a group has acknowledged by pop. */
     public long finishedAfter(String group, String topic, int queueId, long offset) {
-        return pop.orElse(PopProgress.NONE).finishedAfter(group, topic, queueId, offset);
+        return pops().finishedAfter(group, topic, queueId, offset);
     }
 
     /** The next offset to deliver to a group from a queue; empty if it has received nothing since startup or a reset. */
     public OptionalLong findPulled(String group, String topic, int queueId) {
-        Progress progress = table.find(new GroupTopic(group, topic));
-        return progress == null ? OptionalLong.empty() : progress.pull(queueId);
+        return optional(position(group, topic, queueId).pulled());
     }
 
     /** Resets a group's offset in one queue. Fails as {@link #reset(String, String, Map)} does. */
@@ -375,16 +334,13 @@ public final class Offsets {
         GroupTopic key = new GroupTopic(group, topic);
         targets.forEach((queueId, offset) -> key.checkedEnd("reset to", bounds, queueId, offset));
         store("reset of " + key.describe(), Map.of(key, new TreeMap<>(targets)), Progress::reset);
-        pop.orElse(PopProgress.NONE).offsetsReset(group, topic);
+        pops().offsetsReset(group, topic);
     }
 
     /** Returns the target of a pending reset; empty if there is none. */
     public OptionalLong findReset(String group, String topic, int queueId) {
-        GroupTopic key = new GroupTopic(group, topic);
-        Progress progress = table.find(key);
-        return progress == null
-                ? OptionalLong.empty()
-                : verified(key, progress, queueId).findReset(queueId);
+        Position position = position(group, topic, queueId);
+        return position.isResetPending() ? OptionalLong.of(position.offset()) : OptionalLong.empty();
     }
 
     /**
@@ -402,8 +358,9 @@ public final class Offsets {
             }
         }
         if (!copies.isEmpty()) {
-            copies.keySet().forEach(key -> pop.orElse(PopProgress.NONE).forget(to, key.topic()));
+            copies.keySet().forEach(key -> pops().forget(to, key.topic()));
             store("copy to group[" + Quoted.bounded(to) + "]", copies, Progress::replace);
+            copies.keySet().forEach(key -> pops().offsetsReset(to, key.topic()));
         }
         return copies.values().stream().mapToInt(Map::size).sum();
     }
@@ -411,7 +368,7 @@ public final class Offsets {
     /** Removes a group's offsets and receipts in one topic. Stored as a replacement by no offsets. Fails as {@link #copy}. */
     public void forget(String group, String topic) {
         GroupTopic key = new GroupTopic(group, topic).checked();
-        pop.orElse(PopProgress.NONE).forget(group, topic);
+        pops().forget(group, topic);
         store("removal of " + key.describe(), Map.of(key, new TreeMap<>()), Progress::replace);
     }
 
@@ -426,9 +383,7 @@ public final class Offsets {
     }
 
     /**
-     * Deletes a topic's offsets for all groups. They are removed from memory even if this method throws. Late commits
-     * of its consumers do not apply to a new topic of the same name, if that is created within a day and before a
-     * restart.
+     * Deletes a topic's offsets for all groups. They are removed from memory even if this method throws.
      *
      * @throws UncheckedIOException if the deletion could not be stored; {@link #persist} tries again
      */
@@ -445,7 +400,7 @@ public final class Offsets {
      * rejected.
      */
     public void deleteGroup(String group) {
-        pop.orElse(PopProgress.NONE).forget(group, null);
+        pops().forget(group, null);
         delete(() -> table.removeGroup(group), OffsetState.DELETE_GROUP, group);
     }
 
@@ -500,19 +455,9 @@ public final class Offsets {
         }
     }
 
-    /** Forgets long deleted topics, and checks loaded offsets against the queues that are in use. */
+    /** Frees the records of consumers that no recent break concerns. */
     public void maintain() {
-        table.forgetOld();
-        verifyOpenQueues();
-    }
-
-    /** Otherwise the next startup would mistake the messages stored since this one for those that were lost. */
-    private void verifyOpenQueues() {
-        table.forEach((key, progress) -> progress.unverified().forEach(queueId -> {
-            if (!bounds.isUnopened(key.topic(), queueId)) {
-                verified(key, progress, queueId);
-            }
-        }));
+        positions.maintain();
     }
 
     /**
@@ -521,7 +466,7 @@ public final class Offsets {
      * the next {@link #persist}.
      */
     public void note() {
-        if (!unlogged.isEmpty()) {
+        if (!unlogged.isEmpty() || (state != null && state.hasUnloggedHistory())) {
             var unused = tryLogChanges();
         }
     }
@@ -532,8 +477,9 @@ public final class Offsets {
             List<GroupTopic> keys = List.copyOf(unlogged);
             keys.forEach(unlogged::remove);
             OffsetState logged = state;
-            if (keys.isEmpty()
-                    || (logged == null ? file.append(table.collect(keys, DataVersion.NONE)) : logged.offer(keys))) {
+            if (logged == null
+                    ? keys.isEmpty() || file.append(table.collect(keys, DataVersion.NONE))
+                    : logged.offer(keys)) {
                 return true;
             }
             unlogged.addAll(keys);

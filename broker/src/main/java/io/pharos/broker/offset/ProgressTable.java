@@ -1,9 +1,8 @@
 package io.pharos.broker.offset;
 
-import io.pharos.base.Clock;
+import io.pharos.broker.position.internal.Position;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.route.DataVersion;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,39 +15,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The in-memory table of consumer offsets by group and topic. It also remembers, for a day, how far groups had consumed
- * deleted topics. Thread-safe; does no disk I/O.
- */
+/** The in-memory table of positions by group and topic. Thread-safe; does no disk I/O. */
 final class ProgressTable {
-    /** Consumers keep pulling a deleted topic as long as they run, but few topics are recreated later than this. */
-    private static final Duration DELETED_RETENTION = Duration.ofDays(1);
-
-    private final Clock clock;
     private final OffsetQuota quota;
     private final Map<GroupTopic, Progress> table = new ConcurrentHashMap<>();
 
     /** Changed while the table's entry is locked. */
     private final TopicsByGroup topics = new TopicsByGroup();
 
-    /** An entry stays until its group uses a new topic of the same name. Added while the table's entry is locked. */
-    private final Map<GroupTopic, Deleted> deleted = new ConcurrentHashMap<>();
-
-    /**
-     * A group's progress in a deleted topic.
-     *
-     * @param consumed how far the group had consumed, by queue
-     * @param sinceNanos when the topic was deleted
-     */
-    private record Deleted(Map<Integer, Long> consumed, long sinceNanos) {}
-
     /**
      * Creates an empty table.
      *
      * @param quota counts each entry; callers count the offsets in it
      */
-    ProgressTable(Clock clock, OffsetQuota quota) {
-        this.clock = clock;
+    ProgressTable(OffsetQuota quota) {
         this.quota = quota;
     }
 
@@ -58,10 +38,10 @@ final class ProgressTable {
         return table.get(key);
     }
 
-    /** As {@link #find}, but creates an entry if the group consumed a deleted topic of the same name. */
-    @Nullable
-    Progress recall(GroupTopic key) {
-        return deleted.containsKey(key) ? getOrCreate(key) : table.get(key);
+    /** {@link Position#NONE} if the group has not used the queue. */
+    Position position(GroupTopic key, int queueId) {
+        Progress progress = table.get(key);
+        return progress == null ? Position.NONE : progress.get(queueId);
     }
 
     /** As {@link #find}, but creates the entry if it is missing. */
@@ -73,8 +53,7 @@ final class ProgressTable {
                 : table.computeIfAbsent(key, first -> {
                     topics.add(first);
                     quota.addSubscription();
-                    Deleted before = deleted.remove(first);
-                    return before == null ? new Progress() : Progress.forRecreatedTopic(before.consumed);
+                    return new Progress();
                 });
     }
 
@@ -114,40 +93,25 @@ final class ProgressTable {
         return names;
     }
 
-    /** Removes a topic for all groups and remembers their progress. Returns false if it had no entries. */
+    /** Removes a topic for all groups. Returns false if it had no entries. */
     boolean removeTopic(String topic) {
-        long now = clock.monotonicNanos();
-        return remove(
-                key -> key.topic().equals(topic),
-                (key, progress) -> deleted.put(key, new Deleted(progress.consumed(), now)));
+        return removeIf(key -> key.topic().equals(topic));
     }
 
     /** Removes a group from all topics. Returns false if it had no entries. */
     boolean removeGroup(String group) {
-        deleted.keySet().removeIf(key -> key.group().equals(group));
-        return remove(key -> key.group().equals(group), (key, progress) -> {});
+        return removeIf(key -> key.group().equals(group));
     }
 
-    void clear() {
-        remove(key -> true, (key, progress) -> {});
-    }
-
-    private boolean remove(Predicate<GroupTopic> condition, BiConsumer<GroupTopic, Progress> beforeRemoval) {
+    boolean removeIf(Predicate<GroupTopic> condition) {
         List<GroupTopic> removed = table.keySet().stream().filter(condition).toList();
         for (GroupTopic key : removed) {
             table.computeIfPresent(key, (same, progress) -> {
                 topics.remove(same);
-                beforeRemoval.accept(same, progress);
                 return null;
             });
         }
         return !removed.isEmpty();
-    }
-
-    /** Forgets topics that were deleted long ago. */
-    void forgetOld() {
-        long now = clock.monotonicNanos();
-        deleted.values().removeIf(topic -> now - topic.sinceNanos > DELETED_RETENTION.toNanos());
     }
 
     /** Returns all entries in the file's format. */

@@ -17,7 +17,7 @@ public interface QueueBounds {
     /** Offset of the next message to be stored; 0 for a queue that does not exist or never had a message. */
     long maxOffset(String topic, int queueId);
 
-    /** The value of {@link #maxOffset} when the broker started or last became the master. */
+    /** The value of {@link #maxOffset} when the broker started. */
     long endAtStart(String topic, int queueId);
 
     /** Whether the topic has such a queue, by its configuration or because it has messages; it may be empty. */

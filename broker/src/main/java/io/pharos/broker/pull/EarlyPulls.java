@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds pulls that have overtaken the heartbeat with their subscription. When an Apache RocketMQ consumer is assigned
@@ -37,7 +38,12 @@ final class EarlyPulls {
      *
      * @param deadlineNanos when the pull is rejected if the heartbeat has not arrived
      */
-    record Early(PullMessage request, Connection connection, long deadlineNanos, CompletableFuture<Reply> response) {
+    record Early(
+            PullMessage request,
+            Connection connection,
+            @Nullable String generation,
+            long deadlineNanos,
+            CompletableFuture<Reply> response) {
         private long connectionId() {
             return connection.id();
         }

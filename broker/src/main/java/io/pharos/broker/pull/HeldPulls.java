@@ -108,6 +108,8 @@ final class HeldPulls {
         for (QueueName queue : polls.queues()) {
             if (queue.topic().equals(topic)) {
                 polls.removeIf(queue, Held.class, held -> held.offset > 0).forEach(pull -> pull.moveTo(0));
+                // These would receive the new topic's messages as those of the old generation.
+                polls.removeIf(queue, Held.class, held -> true).forEach(Held::release);
             }
         }
     }

@@ -26,15 +26,15 @@ public interface Progress {
      */
     void resume(String group, String topic, int queueId, long offset);
 
-    /** Resets the group if a pull continues after messages that a region's promotion has lost. Not part of the public API. */
+    /** No longer called. Not part of the public API. */
     default void resumeAfterPromotion(PullMessage pull, boolean maySeek) {}
 
-    /** Identifies the log from one start of a master to its end; null on a slave. Not part of the public API. */
+    /** No longer called. Not part of the public API. */
     default @Nullable String logId() {
         return null;
     }
 
-    /** The offset up to which a queue is certainly the same as under earlier log ids. May block. Not part of the public API. */
+    /** No longer called. Not part of the public API. */
     default long intactTo(String topic, int queueId) {
         return Long.MAX_VALUE;
     }

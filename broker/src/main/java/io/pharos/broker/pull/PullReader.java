@@ -2,6 +2,7 @@ package io.pharos.broker.pull;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.QueueSource;
 import io.pharos.broker.queue.internal.ReadResult;
@@ -166,8 +167,18 @@ final class PullReader {
         return at(request, offset, ResponseCode.PULL_OFFSET_MOVED, "OFFSET_RESET");
     }
 
+    Reply redirected(PullMessage request, Connection connection, Redirect redirect) {
+        long offset = redirect.offset();
+        if (redirect.reason() == Redirect.Reason.CONSUMED_MEANWHILE) {
+            progress.pulled(
+                    request.consumerGroup(), request.topic(), request.queueId(), offset, offset, connection.id());
+        }
+        int code = redirect.dropsBuffer() ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY;
+        return at(request, offset, code, redirect.reason().name());
+    }
+
     /** A response without messages that says where to continue. */
-    Reply at(PullMessage request, long offset, int code, String remark) {
+    private Reply at(PullMessage request, long offset, int code, String remark) {
         try {
             long min = source.minOffset(request.topic(), request.queueId());
             long max = source.maxOffset(request.topic(), request.queueId());

@@ -3,6 +3,9 @@ package io.pharos.broker.pull;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.PullPositions;
+import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.queue.internal.LocalQueues;
 import io.pharos.broker.queue.internal.LongPollQuota;
 import io.pharos.broker.queue.internal.LongPolls;
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Pulling implements ArrivalListener {
     private static final Duration EARLY_CHECK_PERIOD = Duration.ofMillis(250);
+    private static final String TOOLS_GROUP = "TOOLS_CONSUMER";
     private static final int RETAINED_PER_PULL = 600;
     private static final Duration MAX_HOLD = Duration.ofMinutes(2);
 
@@ -45,6 +49,7 @@ public final class Pulling implements ArrivalListener {
     private final MessageStore store;
     private final PullRules rules;
     private final Progress progress;
+    private final PullPositions positions;
 
     private volatile PullSettings settings;
     private final Clock clock;
@@ -117,6 +122,7 @@ public final class Pulling implements ArrivalListener {
         this.disk = disk;
         LongPollQuota quota = polls.newQuota("waiting_pulls", settings.mostWaiting(), RETAINED_PER_PULL);
         reader = new PullReader(polls.source(), progress, observer, filters, disk, clock);
+        positions = progress instanceof PullPositions own ? own : new ProgressAdapter(progress, reader);
         paced = new PacedReader(reader, polls.source());
         held = new HeldPulls(polls, quota, reader, this::pendingReset, clock);
         early = new EarlyPulls(quota);
@@ -147,28 +153,26 @@ public final class Pulling implements ArrivalListener {
     /** Handles PULL_MESSAGE and LITE_PULL_MESSAGE. */
     public CompletionStage<Reply> pull(PullMessage request, Exchange exchange) {
         try {
-            String logId = request.has(PullMessage.BULK) ? progress.logId() : null;
             PullMessage limited = PacedReader.withinBurst(request, exchange.credential(), polls.limits());
-            return logId == null ? begin(limited, exchange) : beginInLog(limited, exchange, logId);
+            if (!request.has(PullMessage.BULK)) {
+                return begin(limited, exchange, null);
+            }
+            // Read before the messages, so that a break in between makes the consumer repeat them.
+            String current = positions.generation(request.topic());
+            if (current == null) {
+                return begin(limited, exchange, ContinuedPull.DELIBERATE);
+            }
+            String sent = exchange.command().ext().get(ContinuedPull.LOG_ID);
+            return begin(limited, exchange, sent == null ? ContinuedPull.DELIBERATE : sent)
+                    .thenApply(reply -> new Reply(
+                            reply.code(),
+                            reply.remark(),
+                            ContinuedPull.withLogId(reply.ext(), current),
+                            reply.body(),
+                            reply.lent()));
         } catch (RequestFailed refusal) {
             throw recordRefusal(request, exchange.connection(), refusal);
         }
-    }
-
-    /** Moves back a consumer whose position comes from a log that was longer than this one, because new messages reuse its offsets. */
-    private CompletionStage<Reply> beginInLog(PullMessage request, Exchange exchange, String logId) {
-        String earlier = exchange.command().ext().get(ContinuedPull.LOG_ID);
-        CompletionStage<Reply> response = earlier == null || earlier.equals(logId)
-                ? begin(request, exchange)
-                : offload(disk, request, exchange.connection(), () -> {
-                    rules.check(request, store);
-                    long intactTo = progress.intactTo(request.topic(), request.queueId());
-                    return request.queueOffset() > intactTo
-                            ? CompletableFuture.completedFuture(reader.moved(request, intactTo))
-                            : begin(request, exchange);
-                });
-        return response.thenApply(reply -> new Reply(
-                reply.code(), reply.remark(), ContinuedPull.withLogId(reply.ext(), logId), reply.body(), reply.lent()));
     }
 
     private RequestFailed recordRefusal(PullMessage request, Connection connection, RequestFailed refusal) {
@@ -180,7 +184,7 @@ public final class Pulling implements ArrivalListener {
         return refusal;
     }
 
-    private CompletionStage<Reply> begin(PullMessage request, Exchange exchange) {
+    private CompletionStage<Reply> begin(PullMessage request, Exchange exchange, @Nullable String generation) {
         rules.check(request, store);
         progress.asked(
                 request.consumerGroup(),
@@ -192,18 +196,20 @@ public final class Pulling implements ArrivalListener {
             long holdMillis = holdMillis(request);
             Connection connection = exchange.connection();
             if (holdMillis > 0 && !polls.isReleased() && early.hasRoomFor(request, connection.id())) {
-                return awaitHeartbeat(request, connection, deadline(holdMillis));
+                return awaitHeartbeat(request, connection, generation, deadline(holdMillis));
             }
         }
-        return pull(request, exchange.connection(), subscribed);
+        return pull(request, exchange.connection(), subscribed, generation);
     }
 
     private boolean isEarly(EarlyPulls.Early pull) {
         return rules.isEarly(pull.request(), rules.subscribed(pull.request(), pull.connection()));
     }
 
-    private CompletionStage<Reply> awaitHeartbeat(PullMessage request, Connection connection, long deadlineNanos) {
-        EarlyPulls.Early pull = new EarlyPulls.Early(request, connection, deadlineNanos, new CompletableFuture<>());
+    private CompletionStage<Reply> awaitHeartbeat(
+            PullMessage request, Connection connection, @Nullable String generation, long deadlineNanos) {
+        EarlyPulls.Early pull =
+                new EarlyPulls.Early(request, connection, generation, deadlineNanos, new CompletableFuture<>());
         early.add(pull);
         // A heartbeat that arrived between the check and the registration has not woken this pull.
         if ((polls.isReleased() || !isEarly(pull)) && early.take(pull)) {
@@ -229,7 +235,8 @@ public final class Pulling implements ArrivalListener {
         Connection connection = pull.connection();
         CompletableFuture<Reply> result = pull.response();
         try {
-            CompletionStage<Reply> unused = pull(request, connection, rules.subscribed(request, connection))
+            CompletionStage<Reply> unused = pull(
+                            request, connection, rules.subscribed(request, connection), pull.generation())
                     .whenComplete((reply, failure) -> {
                         if (failure == null) {
                             result.complete(reply);
@@ -246,66 +253,40 @@ public final class Pulling implements ArrivalListener {
     }
 
     private CompletionStage<Reply> pull(
-            PullMessage request, Connection connection, PullGroups.@Nullable Subscribed subscribed) {
+            PullMessage request,
+            Connection connection,
+            PullGroups.@Nullable Subscribed subscribed,
+            @Nullable String generation) {
         TagSelection tags = rules.selectionOf(request, connection, subscribed, filters);
+        String group = request.consumerGroup();
+        Caller caller = new Caller(
+                kindOf(group, subscribed),
+                connection,
+                positions.clientId(group, connection.id()),
+                generation,
+                group,
+                request.topic(),
+                request.queueId());
         // The first access to a queue's files blocks on disk I/O, and a commit accesses them too.
-        return polls.source().isUnopened(request.topic(), request.queueId())
-                ? offload(disk, request, connection, () -> pullOpened(request, connection, subscribed, tags))
-                : pullOpened(request, connection, subscribed, tags);
+        return polls.source().isUnopened(request.topic(), request.queueId()) || positions.mayBlock(request, caller)
+                ? offload(disk, request, connection, () -> decide(request, caller, tags))
+                : decide(request, caller, tags);
     }
 
-    private CompletionStage<Reply> pullOpened(
-            PullMessage request, Connection connection, PullGroups.@Nullable Subscribed subscribed, TagSelection tags) {
-        boolean isSharing = subscribed != null && subscribed.sharing();
-        // Our client detects a changed log by its id, and a broadcasting consumer has no use for its group's offset.
-        if (!request.has(PullMessage.BULK) && (subscribed == null || !subscribed.broadcasting())) {
-            progress.resumeAfterPromotion(request, !isSharing);
+    private static Caller.Kind kindOf(String group, PullGroups.@Nullable Subscribed subscribed) {
+        if (subscribed != null && subscribed.sharing()) {
+            return Caller.Kind.PUSH;
+        } else if (group.equals(TOOLS_GROUP)) {
+            return Caller.Kind.TOOL;
         }
-        if (isSharing) {
-            progress.resume(request.consumerGroup(), request.topic(), request.queueId(), request.queueOffset());
-        }
-        if (request.has(PullMessage.COMMIT)) {
-            progress.commit(
-                    request.consumerGroup(),
-                    request.topic(),
-                    request.queueId(),
-                    request.commitOffset(),
-                    connection.id());
-        }
-        OptionalLong resetTarget = pendingReset(request);
-        if (resetTarget.isPresent()) {
-            if (!isSharing && request.queueOffset() < resetTarget.getAsLong()) {
-                // A consumer that can seek is notified once. If it repeats the request, it rewinds on purpose.
-                progress.endReset(request.consumerGroup(), request.topic(), request.queueId());
-            }
-            return CompletableFuture.completedFuture(reader.moved(request, resetTarget.getAsLong()));
-        }
-        if (!isSharing) {
-            progress.seek(request.consumerGroup(), request.topic(), request.queueId(), request.queueOffset());
-        } else {
-            // Another member may have consumed the queue meanwhile, for example while this one was frozen.
-            long consumed = progress.find(request.consumerGroup(), request.topic(), request.queueId())
-                    .orElse(0);
-            if (request.queueOffset() < consumed
-                    && consumed <= reader.maxOffset(request)
-                    && progress.isStale(
-                            request.consumerGroup(),
-                            request.topic(),
-                            request.queueId(),
-                            request.queueOffset(),
-                            connection.id())) {
-                progress.pulled(
-                        request.consumerGroup(),
-                        request.topic(),
-                        request.queueId(),
-                        consumed,
-                        consumed,
-                        connection.id());
-                return CompletableFuture.completedFuture(
-                        reader.at(request, consumed, ResponseCode.PULL_RETRY_IMMEDIATELY, "CONSUMED_MEANWHILE"));
-            }
-        }
-        return read(request, connection, tags);
+        return subscribed != null && subscribed.broadcasting() ? Caller.Kind.BROADCAST : Caller.Kind.POLL;
+    }
+
+    private CompletionStage<Reply> decide(PullMessage request, Caller caller, TagSelection tags) {
+        Redirect redirect = positions.decide(request, caller);
+        return redirect == null
+                ? read(request, caller.connection(), tags)
+                : CompletableFuture.completedFuture(reader.redirected(request, caller.connection(), redirect));
     }
 
     private CompletionStage<Reply> read(PullMessage request, Connection connection, TagSelection tags) {
@@ -345,10 +326,7 @@ public final class Pulling implements ArrivalListener {
                                 }));
     }
 
-    /**
-     * Returns the target of a pending reset, unless the pull starts there. The target is repeated until a pull follows
-     * it, because a response may be lost, and Apache RocketMQ 4.9 consumers commit their old offset for 10 s.
-     */
+    /** Returns the target of a reset that a waiting pull has missed. A pull that waits at the target follows the reset. */
     private OptionalLong pendingReset(PullMessage request) {
         OptionalLong reset = progress.findReset(request.consumerGroup(), request.topic(), request.queueId());
         if (reset.isPresent() && reset.getAsLong() == request.queueOffset()) {

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.broker.MasterLog;
+import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -59,48 +60,6 @@ class OffsetsTest {
         offsets.maintain();
         offsets.note();
         log.snapshot();
-    }
-
-    /** Queue U/0 ends at 50 at the promotion, and has 30 new messages since. */
-    private void promote() {
-        queues.restart();
-        offsets.replicated().resetAllToStored();
-        queues.queue("U", 0, 0, 80);
-    }
-
-    @Test
-    void promotionMovesARunningConsumerWithoutAnOffsetBackOnce() {
-        promote();
-        offsets.resumeAfterPromotion("g", "U", 0, 60, 60, true);
-        assertThat(offsets.commit("g", "U", 0, 60)).isEqualTo(Commit.RESET_PENDING);
-        assertThat(offsets.findReset("g", "U", 0)).hasValue(50);
-        offsets.followReset("g", "U", 0);
-        offsets.resumeAfterPromotion("g", "U", 0, 70, 70, true);
-        assertThat(offsets.findReset("g", "U", 0)).isEmpty();
-    }
-
-    @Test
-    void promotionRedeliversWhatAConsumerWithoutAnOffsetHadOnlyFetched() {
-        promote();
-        offsets.resumeAfterPromotion("pullsFirst", "U", 0, 99, 40, false);
-        offsets.resumeAfterPromotion("commitsFirst", "U", 0, 45, 45, true);
-        offsets.commit("commitsFirst", "U", 0, 45);
-        offsets.resumeAfterPromotion("commitsFirst", "U", 0, 60, 60, true);
-        assertThat(offsets.findReset("pullsFirst", "U", 0)).hasValue(40);
-        assertThat(offsets.findReset("commitsFirst", "U", 0)).hasValue(45);
-    }
-
-    @Test
-    void promotionLeavesPositionsInTheNewLogAlone() {
-        promote();
-        offsets.starting("new", "U", 0);
-        offsets.resumeAfterPromotion("new", "U", 0, 80, 80, false);
-        offsets.pulled("slow", "U", 0, 40, 60);
-        offsets.resumeAfterPromotion("slow", "U", 0, 60, 40, false);
-        clock.advance(PromotionGuard.SEEK_WINDOW.plusSeconds(1));
-        offsets.resumeAfterPromotion("seeking", "U", 0, 60, 60, true);
-        offsets.resumeAfterPromotion("pushed", "U", 0, 60, 60, false);
-        assertThat(offsets.groupsOf("U")).containsExactly("pushed");
     }
 
     @Test
@@ -198,7 +157,6 @@ class OffsetsTest {
     void offsetOfLostMessagesMovesBackToTheQueueEndAtStartup() throws Exception {
         commitBeyondWhatSurvivesAPowerFailure();
         Offsets again = open();
-        assertThat(queues.isUnopened("T", 0)).as("startup opens no queue").isTrue();
         queues.queue("T", 0, 10, 200);
 
         assertThat(again.findReset("H", "T", 0)).hasValue(90);
@@ -209,121 +167,7 @@ class OffsetsTest {
     }
 
     @Test
-    void runningConsumersAreResetAfterAPowerFailure() throws Exception {
-        commitBeyondWhatSurvivesAPowerFailure();
-        Offsets again = open();
-        queues.queue("T", 0, 10, 200);
-        assertThat(again.findReset("G", "T", 0)).hasValue(90);
-        assertThat(again.commit("G", "T", 0, 100)).as("where they were").isEqualTo(Commit.RESET_PENDING);
-
-        again.followReset("G", "T", 0);
-        again.pulled("G", "T", 0, 90, 122);
-        assertThat(again.commit("G", "T", 0, 95)).isEqualTo(Commit.TAKEN);
-        assertThat(again.find("G", "T", 0)).hasValue(95);
-    }
-
-    @Test
-    void pushConsumerOfADeletedTopicStartsTheNewOneAtItsFirstMessage() throws Exception {
-        queues.restart();
-        queues.queue("T", 1, 0, 3);
-        offsets.resume("G", "T", 1, 3);
-        offsets.resume("G", "T", 0, 101);
-        assertThat(offsets.findReset("G", "T", 1))
-                .as("at the end of the new one")
-                .isEmpty();
-        assertThat(offsets.findReset("G", "T", 0))
-                .as("a queue that was there before the start")
-                .isEmpty();
-
-        offsets.resume("G", "T", 1, 1_000);
-        assertThat(offsets.findReset("G", "T", 1)).hasValue(0);
-        queues.queue("T", 1, 0, 2_000);
-        offsets.followReset("G", "T", 1);
-        offsets.pulled("G", "T", 1, 0, 32);
-        assertThat(offsets.commit("G", "T", 1, 1_000))
-                .as("of the deleted one, late")
-                .isEqualTo(Commit.RESET_PENDING);
-        assertThat(offsets.commit("G", "T", 1, 32)).isEqualTo(Commit.TAKEN);
-    }
-
-    @Test
-    void pushConsumerOfADeletedTopicRestartsEvenIfTheNewOneIsLonger() throws Exception {
-        queues.restart();
-        queues.queue("T", 1, 0, 5);
-        offsets.commit("G", "T", 1, 3);
-        offsets.pulled("G", "T", 1, 0, 5);
-        offsets.deleteTopic("T");
-        queues.queue("T", 1, 0, 8);
-
-        offsets.resume("H", "T", 1, 5);
-        assertThat(offsets.findReset("H", "T", 1)).as("had nothing of it").isEmpty();
-        offsets.resume("G", "T", 1, 5);
-        assertThat(offsets.findReset("G", "T", 1)).hasValue(0);
-        offsets.followReset("G", "T", 1);
-        offsets.pulled("G", "T", 1, 0, 8);
-        offsets.resume("G", "T", 1, 8);
-        assertThat(offsets.findReset("G", "T", 1)).as("it continues").isEmpty();
-        assertThat(offsets.commit("G", "T", 1, 8)).isEqualTo(Commit.TAKEN);
-    }
-
-    @Test
-    void consumerBeyondItsGroupsOldOffsetStaysAtTheEndOfANewTopic() throws Exception {
-        queues.restart();
-        queues.queue("T", 1, 0, 5);
-        offsets.commit("G", "T", 1, 3);
-        offsets.pulled("G", "T", 1, 0, 5);
-        offsets.deleteTopic("T");
-        queues.queue("T", 1, 0, 1_000);
-
-        offsets.resume("G", "T", 1, 1_000);
-        assertThat(offsets.findReset("G", "T", 1)).isEmpty();
-        queues.queue("T", 1, 0, 1_010);
-        offsets.pulled("G", "T", 1, 1_000, 1_010);
-        assertThat(offsets.commit("G", "T", 1, 1_010)).isEqualTo(Commit.TAKEN);
-    }
-
-    @Test
-    void lateCommitForADeletedTopicDoesNotApplyToTheNewOne() {
-        offsets.commit("G", "T", 0, 50);
-        offsets.pulled("H", "T", 0, 10, 42);
-        offsets.deleteTopic("T");
-        offsets.deleteTopic("T");
-        assertThat(offsets.topicsOf("G")).isEmpty();
-        assertThat(offsets.groupsOf("T")).isEmpty();
-        assertThat(offsets.findPulled("H", "T", 0)).isEmpty();
-        queues.queue("T", 0, 0, 100);
-
-        assertThat(offsets.commit("G", "T", 0, 50)).isEqualTo(Commit.RESET_PENDING);
-        assertThat(offsets.commit("H", "T", 0, 42)).as("its first").isEqualTo(Commit.RESET_PENDING);
-        offsets.deleteTopic("T");
-        assertThat(offsets.commit("G", "T", 0, 50)).as("deleted again").isEqualTo(Commit.RESET_PENDING);
-        assertThat(offsets.commit("G", "T", 0, 0)).isEqualTo(Commit.TAKEN);
-        assertThat(offsets.find("G", "T", 0)).hasValue(0);
-        offsets.pulled("G", "T", 0, 0, 32);
-        assertThat(offsets.commit("G", "T", 0, 32)).isEqualTo(Commit.TAKEN);
-
-        offsets.seek("H", "T", 0, 60);
-        offsets.pulled("H", "T", 0, 60, 70);
-        assertThat(offsets.commit("H", "T", 0, 70))
-                .as("of a consumer that can seek")
-                .isEqualTo(Commit.TAKEN);
-    }
-
-    @Test
-    void progressInADeletedTopicIsForgottenWithTheGroupOrAfterADay() throws IOException {
-        offsets.commit("G", "T", 0, 50);
-        offsets.commit("H", "T", 0, 50);
-        offsets.deleteTopic("T");
-        offsets.deleteGroup("G");
-        assertThat(offsets.commit("G", "T", 0, 50)).isEqualTo(Commit.TAKEN);
-
-        clock.advance(Duration.ofHours(25));
-        snapshot();
-        assertThat(offsets.commit("H", "T", 0, 50)).isEqualTo(Commit.TAKEN);
-    }
-
-    @Test
-    void pushConsumerAheadOfTheStoredOffsetIsResetToo() throws Exception {
+    void resumeResetsAGroupWhoseConsumerHasReadLostMessages() throws Exception {
         offsets.commit("G", "T", 0, 60);
         snapshot();
         queues.queue("T", 0, 10, 90).restart();
@@ -336,15 +180,24 @@ class OffsetsTest {
 
         again.resume("G", "T", 0, 100);
         assertThat(again.findReset("G", "T", 0)).hasValue(60);
-        assertThat(again.commit("G", "T", 0, 100)).isEqualTo(Commit.RESET_PENDING);
         again.followReset("G", "T", 0);
-        again.pulled("G", "T", 0, 60, 92);
-        assertThat(again.commit("G", "T", 0, 100))
-                .as("late, by the previous owner")
-                .isEqualTo(Commit.RESET_PENDING);
-        assertThat(again.commit("G", "T", 0, 92)).isEqualTo(Commit.TAKEN);
+        again.pulled("G", "T", 0, 60, 124);
         again.resume("G", "T", 0, 124);
         assertThat(again.findReset("G", "T", 0)).as("it was given those before").isEmpty();
+    }
+
+    @Test
+    void offsetsThatAnApacheMasterHasDeletedAreRemoved() {
+        log.role().becomeSlave();
+        offsets.replicated().adopt(table("{\"offsetTable\":{\"T@G\":{0:50},\"U@G\":{0:5}}}"));
+
+        offsets.replicated().adopt(table("{\"offsetTable\":{\"U@G\":{0:6}}}"));
+
+        assertThat(offsets.all().offsets()).isEqualTo(Map.of("U@G", Map.of(0, 6L)));
+    }
+
+    private static ConsumerOffsets table(String json) {
+        return ConsumerOffsets.decode(StandardCharsets.UTF_8.encode(json));
     }
 
     @Test

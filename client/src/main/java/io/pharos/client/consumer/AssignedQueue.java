@@ -63,7 +63,7 @@ final class AssignedQueue {
     @Nullable
     PharosException lockFailure;
 
-    /** Of the master that has confirmed the pull offset last; null after a seek. */
+    /** The generation of the queue that the offsets refer to; null after a seek, and with Apache RocketMQ. */
     @Nullable
     String logId;
 

@@ -114,11 +114,10 @@ final class Assignment {
     private void release(AssignedQueue queue) {
         queue.releasing = true;
         long offset = context.settings.autoCommit() ? queue.consumedOffset() : AssignedQueue.UNKNOWN;
+        // Before the seek, which forgets the offset's generation.
+        CompletableFuture<?> commit = offsets.commit(queue, offset);
         queue.seek(AssignedQueue.UNKNOWN);
-        then(
-                "final offset commit",
-                offsets.commit(queue, offset),
-                () -> then("queue unlock", locks.unlock(queue), () -> released(queue.id)));
+        then("final offset commit", commit, () -> then("queue unlock", locks.unlock(queue), () -> released(queue.id)));
     }
 
     private void released(MessageQueue id) {

@@ -7,8 +7,10 @@ import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The offsets of a clustering group, kept by the brokers. */
 record BrokerOffsetStore(ConsumerContext context) implements OffsetStore {
@@ -38,8 +40,9 @@ record BrokerOffsetStore(ConsumerContext context) implements OffsetStore {
     }
 
     @Override
-    public CompletableFuture<?> store(MessageQueue queue, long offset) {
+    public CompletableFuture<?> store(MessageQueue queue, long offset, @Nullable String generation) {
+        Request commit = new UpdateConsumerOffset(context.settings.group(), queue.topic(), queue.queueId(), offset);
         return context.call(
-                queue, new UpdateConsumerOffset(context.settings.group(), queue.topic(), queue.queueId(), offset));
+                queue, new ContinuedPull(commit, generation == null ? ContinuedPull.DELIBERATE : generation));
     }
 }

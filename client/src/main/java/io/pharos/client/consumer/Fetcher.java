@@ -44,6 +44,7 @@ final class Fetcher {
         if (queue.pullOffset() == AssignedQueue.UNKNOWN) {
             handle(queue, "offset lookup", offsets.startOffset(queue), offset -> {
                 queue.seek(offset);
+                queue.logId = offsets.storedGeneration(queue);
                 offsets.commitStart(queue);
             });
         } else if (queue.bufferedBytes() < halfShare && queue.bufferedMessages() < MAX_BUFFERED_MESSAGES) {
@@ -171,6 +172,7 @@ final class Fetcher {
             boolean isTruncated =
                     range.nextOffset() < from && queue.logId != null && !queue.logId.equals(result.logId());
             queue.seek(isTruncated ? Math.min(range.nextOffset(), queue.consumedOffset()) : range.nextOffset());
+            queue.logId = result.logId();
         } else {
             // The slave lags behind what the master has delivered.
             backOff(queue);

@@ -57,7 +57,8 @@ final class GroupMember {
 
     GroupMember(ClientContext client, ConsumerSettings settings) {
         Path directory = settings.offsetDirectory();
-        OffsetStore local = directory == null ? new MemoryOffsetStore(Map.of()) : FileOffsetStore.open(directory);
+        OffsetStore local =
+                directory == null ? new MemoryOffsetStore(Map.of(), Map.of()) : FileOffsetStore.open(directory);
         context = new ConsumerContext(
                 client, settings, client.network().open("pharos-consumer", handlers(), this::disconnected));
         offsets = new Offsets(context, settings.broadcast() ? local : new BrokerOffsetStore(context));

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Finds where to start in a queue, and commits progress. Call it under the consumer's lock. */
 final class Offsets {
@@ -37,6 +38,11 @@ final class Offsets {
                 .thenCompose(stored -> stored.isPresent()
                         ? CompletableFuture.completedFuture(stored.getAsLong())
                         : lookUp(queue, fallback));
+    }
+
+    @Nullable
+    String storedGeneration(AssignedQueue queue) {
+        return store.generation(queue.id);
     }
 
     private StartPosition startPosition(MessageQueue queue, boolean delayed) {
@@ -94,8 +100,10 @@ final class Offsets {
         }
         queue.committedOffset = offset;
         queue.committedNanos = context.nowNanos();
-        queue.lastCommit =
-                queue.lastCommit.handle((done, failure) -> offset).thenCompose(value -> store.store(queue.id, value));
+        String generation = queue.logId;
+        queue.lastCommit = queue.lastCommit
+                .handle((done, failure) -> offset)
+                .thenCompose(value -> store.store(queue.id, value, generation));
         return queue.lastCommit;
     }
 

@@ -80,11 +80,13 @@ public final class RawPullConsumer {
                                     .ext())
                     .offset();
         }
-        seek(queue, offset);
+        offsets.put(queue, offset);
         return offset;
     }
 
+    /** Apache RocketMQ's lite pull consumer checks the offset against the queue's end first. */
     public void seek(QueueRef queue, long offset) {
+        wire.call(queue.broker(), new GetMaxOffset(queue.topic(), queue.id(), true));
         offsets.put(queue, offset);
     }
 
@@ -111,7 +113,7 @@ public final class RawPullConsumer {
                     ResponseCode.PULL_NOT_FOUND,
                     ResponseCode.PULL_RETRY_IMMEDIATELY,
                     ResponseCode.PULL_OFFSET_MOVED);
-            seek(queue, PullMessage.Answer.from(response.ext()).nextOffset());
+            offsets.put(queue, PullMessage.Answer.from(response.ext()).nextOffset());
             if (response.code() == ResponseCode.SUCCESS) {
                 return new Pulled(
                         from,

@@ -234,12 +234,6 @@ public final class Group {
         return positions.values().stream().anyMatch(Position::hasLeases);
     }
 
-    /** After a region's promotion, every group resumes at its stored offsets, also with consumers that kept running. */
-    void promoted() {
-        positions.values().forEach(Position::promoted);
-        members.values().forEach(Member::doubtAll);
-    }
-
     /** A queue has lost its last messages. */
     void truncated(Queue queue) {
         members.values().forEach(member -> member.lost(queue.ref(), queue.end()));

@@ -34,11 +34,6 @@ public final class Member {
         cursors.put(queue, new Cursor(offset, false));
     }
 
-    /** The broker cannot tell this seek from an offset of lost messages, and may move the consumer back. */
-    public void seekInDoubt(QueueRef queue, long offset) {
-        cursors.put(queue, new Cursor(offset, true));
-    }
-
     public void release(QueueRef queue) {
         cursors.remove(queue);
     }
@@ -84,11 +79,6 @@ public final class Member {
     /** The messages from an offset on are gone, and others will get their offsets. */
     void lost(QueueRef queue, long end) {
         cursors.computeIfPresent(queue, (same, cursor) -> cursor.next() > end ? new Cursor(end, true) : cursor);
-    }
-
-    /** The broker may move the consumer back in any queue. */
-    void doubtAll() {
-        cursors.replaceAll((queue, cursor) -> new Cursor(cursor.next(), true));
     }
 
     /** Running consumers follow a reset. */

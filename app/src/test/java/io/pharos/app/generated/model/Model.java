@@ -19,7 +19,6 @@ public final class Model {
     private final List<Send> sends = new ArrayList<>();
     private final AtomicLong now;
     private int messages;
-    private boolean promoted;
 
     public Model(long startMillis) {
         now = new AtomicLong(startMillis);
@@ -113,16 +112,6 @@ public final class Model {
         } else {
             deferred.add(new Deferred(send, receipt, topic(send.queue().topic()), now()));
         }
-    }
-
-    public boolean wasPromoted() {
-        return promoted;
-    }
-
-    /** A standby region has taken over. No group may have unacknowledged messages, whose fate would be open. */
-    public void promote() {
-        promoted = true;
-        groups().forEach(Group::promoted);
     }
 
     /** A disaster has cost a queue its messages from an offset on. The topic must have no deduplication. */

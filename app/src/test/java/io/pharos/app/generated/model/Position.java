@@ -63,11 +63,6 @@ public final class Position {
         redeliverTo = queue.end();
     }
 
-    /** Like a reset to its own offset, which the broker may leave out. */
-    void promoted() {
-        redeliverTo = queue.end() + 1;
-    }
-
     boolean hasLeases() {
         return next > offset();
     }

@@ -138,9 +138,6 @@ public final class MachineSteps {
                 PullSteps.pull(world, world.model.group(group), 1, target, count);
             });
             world.model.lose(target, end);
-            if (world.cluster.hasStandby()) {
-                world.model.promote();
-            }
             world.reconnect();
         }
     }

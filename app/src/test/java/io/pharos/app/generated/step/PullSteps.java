@@ -142,11 +142,7 @@ public final class PullSteps {
             Member owner = owner(world, world.model.group(group), member, target);
             long offset = target.end() * percent / 100;
             world.client(owner).seek(queue, offset);
-            if (world.model.wasPromoted()) {
-                owner.seekInDoubt(queue, offset);
-            } else {
-                owner.startAt(queue, offset);
-            }
+            owner.startAt(queue, offset);
             pull(world, world.model.group(group), member, target, 1);
         }
     }

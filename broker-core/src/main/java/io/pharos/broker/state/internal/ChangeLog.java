@@ -87,6 +87,16 @@ public final class ChangeLog {
         return store.log().end();
     }
 
+    /** Whether the commit log has no record. */
+    public boolean isEmpty() {
+        return store.log().end() == store.log().start();
+    }
+
+    /** Whether the store was not closed cleanly before this run. */
+    public boolean hasCrashed() {
+        return store.log().crashed();
+    }
+
     /** The offset up to which the commit log is confirmed. */
     public long confirmed() {
         return store.log().confirmed();

@@ -20,6 +20,9 @@ public interface PopProgress {
     /** A group's offsets in a topic were reset. */
     default void offsetsReset(String group, String topic) {}
 
+    /** A pull consumer has followed a reset. Pops continue at its target too, without their receipts. */
+    default void restartAt(String group, String topic, int queueId, long offset) {}
+
     /** A client has set a group's offset in a queue. */
     default void offsetCommitted(String group, String topic, int queueId, long offset) {}
 

@@ -92,9 +92,9 @@ final class PopOffsets {
         long max = store.maxOffset(queue.topic(), queue.queueId());
         long committed = committed(queue);
         PopQueue known = state.find(queue);
-        if (known != null && reset(queue) < 0) {
+        if (known != null && !isOutdated(queue, known)) {
             PopQueue.Position position = known.position();
-            if (committed <= position.cursor() && position.cursor() <= max) {
+            if (position.cursor() <= max) {
                 if (committed < position.consumed()) {
                     state.changed().add(queue);
                 }
@@ -121,6 +121,11 @@ final class PopOffsets {
         if (position == null || offset == position.consumed() || offset > position.cursor()) {
             return CompletableFuture.completedFuture(null);
         }
+        return moveTo(queue, offset);
+    }
+
+    /** Discards a queue's receipts, and continues at an offset. */
+    CompletableFuture<Void> moveTo(GroupQueue queue, long offset) {
         suspendPublishing(queue, offset);
         return log.commit(new PopChange.Seek(queue, offset))
                 .whenComplete((applied, failure) -> resumePublishing(queue))
@@ -145,8 +150,12 @@ final class PopOffsets {
         return Math.max(committed(queue), store.minOffset(queue.topic(), queue.queueId()));
     }
 
-    /** Whether the pop state of a queue is outdated by an offset reset. */
-    boolean isReset(GroupQueue queue) {
+    /** Whether a reset or a commit has moved the group away from its pop state, which the next pop replaces. */
+    boolean isOutdated(GroupQueue queue, PopQueue known) {
+        return isReset(queue) || committed(queue) > known.position().cursor();
+    }
+
+    private boolean isReset(GroupQueue queue) {
         return reset(queue) >= 0;
     }
 

@@ -332,7 +332,7 @@ public final class PopService implements MasterService {
     static PopQueue.Offer preview(PopContext context, GroupQueue key, long nowMillis, @Nullable Poll poll)
             throws IOException {
         PopQueue queue = context.state().find(key);
-        if (queue == null || context.offsets().isReset(key)) {
+        if (queue == null || context.offsets().isOutdated(key, queue)) {
             queue = new PopQueue(context.offsets().start(key));
         }
         return poll == null
@@ -400,6 +400,14 @@ public final class PopService implements MasterService {
             CompletableFuture<Void> unused = context.offsets()
                     .followCommit(queue, offset)
                     .thenRun(() -> offsetsReset(queue.group(), queue.topic()));
+        }
+    }
+
+    /** A pull consumer has followed a reset to an offset. */
+    public void restartAt(GroupQueue queue, long offset) {
+        if (master && context.state().find(queue) != null) {
+            CompletableFuture<Void> unused =
+                    context.offsets().moveTo(queue, offset).thenRun(() -> offsetsReset(queue.group(), queue.topic()));
         }
     }
 

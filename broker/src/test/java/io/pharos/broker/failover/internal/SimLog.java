@@ -193,7 +193,14 @@ final class SimLog implements ReplicaLog {
     }
 
     @Override
-    public void beginTerm() {}
+    public long queueEndBefore(String topic, int queueId, long logOffset) {
+        return 0;
+    }
+
+    @Override
+    public long queueEndAtLeast(String topic, int queueId) {
+        return 0;
+    }
 
     @Override
     public void fence(String reason) {

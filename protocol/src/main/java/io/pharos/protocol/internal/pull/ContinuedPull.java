@@ -7,28 +7,31 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * A pull that continues where an earlier one ended, as opposed to a seek. A master whose log may have lost that
- * position moves the consumer back. Apache RocketMQ ignores the field.
+ * A pull or commit whose offset continues earlier pulls, as opposed to a seek. If the queue has lost that offset since, the master
+ * moves the consumer back and ignores the commit. Apache RocketMQ ignores the field.
  *
- * @param logId from the last response of a master
+ * @param logId the queue's generation, from the last response of a master
  */
-public record ContinuedPull(PullMessage pull, String logId) implements Request {
+public record ContinuedPull(Request request, String logId) implements Request {
     /** In the request, and in a master's response to a {@link PullMessage#BULK} pull. */
     public static final String LOG_ID = "pharosLogId";
 
+    /** In a commit, the generation of an offset that the consumer has chosen. A pull leaves the field out instead. */
+    public static final String DELIBERATE = "*";
+
     @Override
     public RequestSpec<?> spec() {
-        return pull.spec();
+        return request.spec();
     }
 
     @Override
     public ExtFields toExt() {
-        return withLogId(pull.toExt(), logId);
+        return withLogId(request.toExt(), logId);
     }
 
     @Override
     public ByteBuffer body() {
-        return pull.body();
+        return request.body();
     }
 
     public static ExtFields withLogId(ExtFields fields, String logId) {

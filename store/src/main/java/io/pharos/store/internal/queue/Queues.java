@@ -127,6 +127,12 @@ public final class Queues {
         return inUse(topic, queueId) == null && unopened.containsKey(new QueueKey(topic, queueId));
     }
 
+    /** A queue's end, or for an unopened one, the end that the manifest has, if any. */
+    public long endAtLeast(QueueKey name) {
+        ConsumeQueue queue = inUse(name.topic(), name.queueId());
+        return queue != null ? queue.next() : unopened.getOrDefault(name, Extent.UNKNOWN).next;
+    }
+
     /** Exceeds the id of every queue of a topic. */
     public int idLimit(String topic) {
         int limit = idLimitsAtStart.getOrDefault(topic, 0);
@@ -329,10 +335,7 @@ public final class Queues {
         }
     }
 
-    /**
-     * Makes the next checkpoint flush an entry of an earlier run and all later ones; see {@link
-     * ConsumeQueue#markUnsynced}.
-     */
+    /** Makes the next checkpoint flush an entry of an earlier run and all later ones; see {@link ConsumeQueue#markUnsynced}. */
     public synchronized void markUnsynced(ConsumeQueue queue, long offset, long physical) throws IOException {
         queue.markUnsynced(offset, physical);
         unsynced.add(queue);

@@ -115,8 +115,11 @@ public interface ReplicaLog extends RepairableLog {
      */
     void truncate(long offset) throws IOException;
 
-    /** This replica is about to append as a master. Each queue's present end counts as its end at startup from now on. */
-    void beginTerm();
+    /** The offset after a queue's last message that is before a log offset; 0 for a queue without any. Blocks. */
+    long queueEndBefore(String topic, int queueId, long logOffset) throws IOException;
+
+    /** A queue's end, or a lower offset if the queue has not been opened. Never blocks. */
+    long queueEndAtLeast(String topic, int queueId);
 
     /** Refuses new messages for a reason, or accepts them again if it is null. Earlier appends still complete. */
     void fence(@Nullable String reason);

@@ -1,8 +1,13 @@
 package io.pharos.broker.consumer.internal.feature;
 
 import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.Member;
 import io.pharos.broker.client.StuckQueues;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.Positions;
+import io.pharos.broker.position.internal.PullPositions;
+import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.pull.Progress;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Quoted;
@@ -20,11 +25,11 @@ import org.slf4j.LoggerFactory;
  * Connects pulls to the offset table. No state is kept for a group that does not exist, because a consumer can invent
  * any number of names. Thread-safe.
  */
-final class PulledOffsets implements Progress {
+final class PulledOffsets implements Progress, PullPositions {
     private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
-    private static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 
     private final Offsets offsets;
+    private final Positions positions;
     private final Clients clients;
     private final StuckQueues stuck;
     private final LogLimiter logLimiter;
@@ -41,6 +46,7 @@ final class PulledOffsets implements Progress {
     PulledOffsets(
             Offsets offsets, Clients clients, StuckQueues stuck, LogLimiter logLimiter, Predicate<String> groups) {
         this.offsets = offsets;
+        positions = offsets.positions();
         this.clients = clients;
         this.stuck = stuck;
         this.logLimiter = logLimiter;
@@ -59,13 +65,46 @@ final class PulledOffsets implements Progress {
     }
 
     @Override
-    public @Nullable String logId() {
-        return offsets.replicated().logId();
+    public @Nullable String generation(String topic) {
+        return positions.checksGenerations() ? positions.generation(topic) : null;
     }
 
     @Override
-    public long intactTo(String topic, int queueId) {
-        return offsets.replicated().intactTo(topic, queueId);
+    public @Nullable String clientId(String group, long connectionId) {
+        Member member = clients.member(group, connectionId);
+        return member == null ? null : member.clientId();
+    }
+
+    @Override
+    public boolean mayBlock(PullMessage pull, Caller caller) {
+        return positions.mayBlock(caller, Math.max(pull.queueOffset(), pull.commitOffset()));
+    }
+
+    @Override
+    public @Nullable Redirect decide(PullMessage pull, Caller caller) {
+        QueueName queue = new QueueName(caller.topic(), caller.queueId());
+        long connectionId = caller.connection().id();
+        if (pull.has(PullMessage.COMMIT)) {
+            long offset = pull.commitOffset();
+            boolean isContinuation = clients.positions().committed(caller.group(), queue, connectionId, offset);
+            tryCommit(caller.group(), queue, offset, () -> positions.commit(caller, offset, isContinuation));
+        }
+        long groupOffset =
+                find(caller.group(), caller.topic(), caller.queueId()).orElse(0);
+        boolean isStale =
+                clients.positions().isStalePull(caller.group(), queue, connectionId, pull.queueOffset(), groupOffset);
+        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale);
+        if (redirect != null && redirect.reason() == Redirect.Reason.MESSAGES_LOST && logLimiter.allows()) {
+            LOG.warn(
+                    "consumer moved back because its offset is from before a break group=[{}] topic=[{}] queue=[{}]"
+                            + " offset=[{}] to=[{}]",
+                    Quoted.bounded(caller.group()),
+                    Quoted.bounded(caller.topic()),
+                    caller.queueId(),
+                    pull.queueOffset(),
+                    redirect.offset());
+        }
+        return redirect;
     }
 
     @Override
@@ -79,22 +118,13 @@ final class PulledOffsets implements Progress {
     }
 
     @Override
-    public void resumeAfterPromotion(PullMessage pull, boolean maySeek) {
-        if (!pull.consumerGroup().equals(TOOLS_GROUP)) {
-            long consumed = pull.has(PullMessage.COMMIT) ? pull.commitOffset() : pull.queueOffset();
-            offsets.resumeAfterPromotion(
-                    pull.consumerGroup(), pull.topic(), pull.queueId(), pull.queueOffset(), consumed, maySeek);
-        }
-    }
-
-    @Override
     public OptionalLong findReset(String group, String topic, int queueId) {
         return offsets.findReset(group, topic, queueId);
     }
 
     @Override
     public void endReset(String group, String topic, int queueId) {
-        offsets.followReset(group, topic, queueId);
+        positions.followReset(group, topic, queueId);
     }
 
     @Override
@@ -103,38 +133,30 @@ final class PulledOffsets implements Progress {
     }
 
     @Override
-    public boolean isStale(String group, String topic, int queueId, long offset, long connectionId) {
-        long groupOffset = find(group, topic, queueId).orElse(0);
-        return clients.positions().isStalePull(group, new QueueName(topic, queueId), connectionId, offset, groupOffset);
-    }
-
-    @Override
     public void commit(String group, String topic, int queueId, long offset) {
-        store(group, topic, queueId, offset, true);
+        tryCommit(
+                group,
+                new QueueName(topic, queueId),
+                offset,
+                () -> offsets.commit(group, topic, queueId, offset, true));
     }
 
-    @Override
-    public void commit(String group, String topic, int queueId, long offset, long connectionId) {
-        boolean isProgress = clients.positions().committed(group, new QueueName(topic, queueId), connectionId, offset);
-        store(group, topic, queueId, offset, !isProgress);
-    }
-
-    private void store(String group, String topic, int queueId, long offset, boolean mayRewind) {
+    private void tryCommit(String group, QueueName queue, long offset, Runnable commit) {
         try {
             if (!groups.test(group)) {
                 throw new RequestFailed(
                         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
                         "there is no such group yet; a heartbeat creates it, or mqadmin updateSubGroup");
             }
-            offsets.commit(group, topic, queueId, offset, mayRewind);
+            commit.run();
         } catch (RequestFailed refusal) {
             // The pull is still served, because its response has no field for this error.
             if (logLimiter.allows()) {
                 LOG.warn(
                         "commit of a pull refused group=[{}] topic=[{}] queue=[{}] offset=[{}] reason=[{}]",
                         Quoted.bounded(group),
-                        Quoted.bounded(topic),
-                        queueId,
+                        Quoted.bounded(queue.topic()),
+                        queue.queueId(),
                         offset,
                         refusal.remark());
             }
@@ -143,13 +165,12 @@ final class PulledOffsets implements Progress {
 
     @Override
     public void pulled(String group, String topic, int queueId, long from, long next, long connectionId) {
+        positions.delivered(connectionId, group, topic, queueId, next);
         if (groups.test(group)) {
             offsets.pulled(group, topic, queueId, from, next);
             long groupOffset = find(group, topic, queueId).orElse(0);
             clients.positions().pulled(group, new QueueName(topic, queueId), connectionId, from, next, groupOffset);
             stuck.pulled(group, topic, queueId, connectionId);
-        } else {
-            offsets.starting(group, topic, queueId);
         }
     }
 }

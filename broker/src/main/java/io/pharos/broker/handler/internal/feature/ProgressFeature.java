@@ -112,6 +112,7 @@ public final class ProgressFeature implements Feature {
                 query(GetEarliestMsgStoretime.SPEC).or(Action.SUB, Action.PUB).onTopic(GetEarliestMsgStoretime::topic),
                 query(GetTopicStatsInfo.SPEC).onTopic(GetTopicStatsInfo::topic));
         new QueueHandlers(queues, clients.names(), reports).enter(table, lookups, admin);
+        OffsetLookups.record(table, offsets.positions());
 
         broker.requests(
                 query(GetConsumeStats.SPEC).on(ProgressFeature::resources),

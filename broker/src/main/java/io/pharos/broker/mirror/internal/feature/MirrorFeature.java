@@ -245,8 +245,8 @@ public final class MirrorFeature implements MirrorHost {
         catchUp();
         boolean promoted = facts().startedTerm() < term && !require().region.isGranted(term);
         if (promoted) {
-            LOG.warn("region promoted, consumer groups resume at their stored offsets term=[{}]", term);
-            offsets.replicated().resetAllToStored();
+            LOG.warn("region promoted, consumers of lost messages are moved back term=[{}]", term);
+            offsets.replicated().setLogComplete(false);
         }
         services.run();
         if (promoted) {

@@ -1,6 +1,7 @@
 package io.pharos.broker.offset.internal.feature;
 
 import io.pharos.broker.offset.Queues;
+import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.MessageStore;
@@ -8,7 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Queues as topics define them and the store fills them. Thread-safe. */
-public final class StoreQueues implements Queues {
+public final class StoreQueues implements Queues, QueueEnds {
     private final MessageStore store;
     private final Topics topics;
 
@@ -40,6 +41,16 @@ public final class StoreQueues implements Queues {
     @Override
     public long endAtStart(String topic, int queueId) {
         return read(from -> from.endAtStart(topic, queueId));
+    }
+
+    @Override
+    public long endBefore(String topic, int queueId, long logOffset) {
+        return read(from -> from.log().queueEndBefore(topic, queueId, logOffset));
+    }
+
+    @Override
+    public long reached(String topic, int queueId) {
+        return store.log().queueEndAtLeast(topic, queueId);
     }
 
     @Override

@@ -262,6 +262,11 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
     }
 
     @Override
+    public void restartAt(String group, String topic, int queueId, long offset) {
+        service.restartAt(new GroupQueue(group, topic, queueId), offset);
+    }
+
+    @Override
     public void offsetCommitted(String group, String topic, int queueId, long offset) {
         service.offsetCommitted(new GroupQueue(group, topic, queueId), offset);
     }

@@ -258,9 +258,6 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     @Override
     public void elected(boolean isLogComplete) {
         replication.offsets.replicated().setLogComplete(isLogComplete);
-        if (!isLogComplete) {
-            log.beginTerm();
-        }
     }
 
     @Override

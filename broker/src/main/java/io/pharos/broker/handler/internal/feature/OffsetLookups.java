@@ -1,0 +1,59 @@
+package io.pharos.broker.handler.internal.feature;
+
+import io.pharos.broker.position.internal.Positions;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.SearchOffsetByTimestamp;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.RequestTable;
+import io.pharos.store.QueueName;
+import java.util.function.Function;
+
+/** Records the offsets that a connection looks up, because a consumer that starts or seeks there has no outdated offset. */
+final class OffsetLookups {
+    private final RequestTable.Builder table;
+    private final Positions positions;
+
+    private OffsetLookups(RequestTable.Builder table, Positions positions) {
+        this.table = table;
+        this.positions = positions;
+    }
+
+    /** Wraps the handlers, which must be in the table. */
+    static void record(RequestTable.Builder table, Positions positions) {
+        OffsetLookups lookups = new OffsetLookups(table, positions);
+        lookups.add(
+                QueryConsumerOffset.SPEC.code(),
+                QueryConsumerOffset.class,
+                query -> new QueueName(query.topic(), query.queueId()));
+        lookups.add(GetMaxOffset.SPEC.code(), GetMaxOffset.class, max -> new QueueName(max.topic(), max.queueId()));
+        lookups.add(GetMinOffset.SPEC.code(), GetMinOffset.class, min -> new QueueName(min.topic(), min.queueId()));
+        lookups.add(
+                SearchOffsetByTimestamp.SPEC.code(),
+                SearchOffsetByTimestamp.class,
+                search -> new QueueName(search.topic(), search.queueId()));
+    }
+
+    private <Q extends Request> void add(int code, Class<Q> type, Function<Q, QueueName> queueOf) {
+        table.intercept(code, (request, exchange, handler) -> {
+            QueueName queue = queueOf.apply(type.cast(request));
+            String group = request instanceof QueryConsumerOffset query ? query.consumerGroup() : "";
+            String generation = positions.generation(queue.topic());
+            return handler.get().thenApply(reply -> {
+                positions.lookedUp(
+                        exchange.connection(), group, queue.topic(), queue.queueId(), generation, offsetIn(reply));
+                return reply;
+            });
+        });
+    }
+
+    /** The four responses have the same header. */
+    private static long offsetIn(Reply reply) {
+        return reply.code() == ResponseCode.SUCCESS
+                ? GetMaxOffset.Answer.from(reply.ext()).offset()
+                : 0;
+    }
+}

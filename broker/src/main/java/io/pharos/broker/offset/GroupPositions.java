@@ -1,0 +1,225 @@
+package io.pharos.broker.offset;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.position.internal.Break;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.CommitResult;
+import io.pharos.broker.position.internal.Decisions;
+import io.pharos.broker.position.internal.Decisions.Claim;
+import io.pharos.broker.position.internal.Generations;
+import io.pharos.broker.position.internal.Generations.Evidence;
+import io.pharos.broker.position.internal.Position;
+import io.pharos.broker.position.internal.Positions;
+import io.pharos.broker.position.internal.QueueEnds;
+import io.pharos.broker.position.internal.Redirect;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.Connection;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gathers the facts for each decision, and stores its result in the offset table. Thread-safe. */
+final class GroupPositions implements Positions {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupPositions.class);
+
+    final Generations generations;
+
+    private final Offsets offsets;
+    private final ProgressTable table;
+    private final OffsetQuota quota;
+    private final QueueBounds bounds;
+    private final QueueEnds ends;
+    private final Clock clock;
+    private boolean wasFull;
+
+    GroupPositions(Offsets offsets, ProgressTable table, OffsetQuota quota, QueueBounds bounds, Clock clock) {
+        this.offsets = offsets;
+        this.table = table;
+        this.quota = quota;
+        this.bounds = bounds;
+        this.clock = clock;
+        // Without a commit log, the only break is the start.
+        ends = bounds instanceof QueueEnds inLog ? inLog : (topic, queueId, at) -> bounds.endAtStart(topic, queueId);
+        generations = new Generations(ends, clock, offsets::logHistory);
+    }
+
+    @Override
+    public String generation(String topic) {
+        return generations.history().generation(topic);
+    }
+
+    @Override
+    public boolean checksGenerations() {
+        return offsets.isMaster();
+    }
+
+    @Override
+    public boolean mayBlock(Caller caller, long offset) {
+        return Generations.mayBlock(generations.evidence(caller), offset);
+    }
+
+    @Override
+    public @Nullable Redirect pull(Caller caller, long offset, boolean isContinuation) {
+        // Read first, so that a break in between leaves the caller in doubt.
+        String generation = generation(caller.topic());
+        Evidence evidence = generations.evidence(caller);
+        long validTo = evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
+        Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
+        Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
+        if (redirect == null) {
+            generations.served(caller, generation, Math.max(offset, evidence.received()));
+        } else {
+            lookedUp(
+                    caller.connection(),
+                    caller.group(),
+                    caller.topic(),
+                    caller.queueId(),
+                    generation,
+                    redirect.offset());
+        }
+        return redirect;
+    }
+
+    private @Nullable Redirect pull(GroupTopic key, int queueId, Claim claim) {
+        Progress progress = table.find(key);
+        long end = bounds.maxOffset(key.topic(), queueId);
+        if (progress == null) {
+            return Decisions.pull(Position.NONE, claim, end).result().orElse(null);
+        }
+        Position before = progress.get(queueId);
+        Redirect redirect =
+                progress.decide(queueId, now -> Decisions.pull(now, claim, end)).orElse(null);
+        if (before.isResetPending() && !progress.get(queueId).isResetPending()) {
+            // Pops can no longer learn of the reset from the position.
+            offsets.pops().restartAt(key.group(), key.topic(), queueId, before.offset());
+            offsets.changed(key);
+        }
+        return redirect;
+    }
+
+    @Override
+    public void followReset(String group, String topic, int queueId) {
+        GroupTopic key = new GroupTopic(group, topic);
+        long target = table.position(key, queueId).offset();
+        var unused = pull(key, queueId, new Claim(Caller.Kind.PUSH, target, Long.MAX_VALUE, false, false));
+    }
+
+    @Override
+    public CommitResult commit(Caller caller, long offset, boolean isContinuation) {
+        long validTo = generations.validTo(caller, generations.evidence(caller), offset);
+        Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
+        CommitResult result = commit(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
+        if (result == CommitResult.STORED || result == CommitResult.UNCHANGED) {
+            offsets.movePops(caller.group(), caller.topic(), caller.queueId(), offset);
+        }
+        return result;
+    }
+
+    CommitResult commit(GroupTopic key, int queueId, Claim claim) {
+        long end = key.checkedEnd("offset", bounds, queueId, claim.offset());
+        if (!quota.tryAdd(table.find(key), queueId)) {
+            throw key.refusal(
+                    ResponseCode.SYSTEM_ERROR,
+                    "offset " + claim.offset(),
+                    queueId,
+                    "this broker stores " + quota.usage()
+                            + "; delete unused groups and topics, or give it more PHAROS_HEAP");
+        }
+        CommitResult result = table.getOrCreate(key).decide(queueId, now -> Decisions.commit(now, claim, end));
+        if (result == CommitResult.STORED) {
+            offsets.changed(key);
+        }
+        return result;
+    }
+
+    @Override
+    public void delivered(long connectionId, String group, String topic, int queueId, long next) {
+        generations.delivered(connectionId, group, topic, queueId, next);
+    }
+
+    @Override
+    public void lookedUp(
+            Connection connection, String group, String topic, int queueId, String generation, long offset) {
+        generations.lookedUp(connection, group, topic, queueId, generation, offset);
+    }
+
+    /** Resets the group if a push consumer, of which nothing else is known, cannot have its offset from this generation. */
+    void resume(GroupTopic key, int queueId, long offset) {
+        Position position = table.position(key, queueId);
+        long intactTo =
+                generations.intactTo(key.topic(), queueId, generations.history().of(key.topic()));
+        Claim claim = new Claim(Caller.Kind.PUSH, offset, Math.max(intactTo, position.pulled()), false, false);
+        Redirect redirect =
+                Decisions.pull(position, claim, Long.MAX_VALUE).result().orElse(null);
+        if (redirect != null && !position.isResetPending() && bounds.exists(key.topic(), queueId)) {
+            table.getOrCreate(key.checked()).update(queueId, now -> Position.resetTo(redirect.offset()));
+            offsets.changed(key);
+        }
+    }
+
+    /** Starts a new generation of all queues at a log offset. */
+    Break addBreak(Break.Cause cause, long logOffset) {
+        Break event = new Break(
+                Long.toHexString(ThreadLocalRandom.current().nextLong()), cause, logOffset, clock.wallMillis());
+        generations.history().add(event, null);
+        return event;
+    }
+
+    void topicDeleted(String topic, long logOffset) {
+        generations.history().deleted(topic, logOffset, clock.wallMillis());
+    }
+
+    /** Moves the offsets of lost messages back to their queue's end at a log offset, and returns the changed entries. */
+    List<GroupTopic> rewindLost(long logOffset) {
+        List<GroupTopic> moved = new ArrayList<>();
+        table.forEach((key, progress) -> progress.offsets().forEach((queueId, offset) -> {
+            if (offset > ends.reached(key.topic(), queueId) && rewindIfLost(key, progress, queueId, logOffset)) {
+                moved.add(key);
+            }
+        }));
+        return moved;
+    }
+
+    private boolean rewindIfLost(GroupTopic key, Progress progress, int queueId, long logOffset) {
+        long end;
+        try {
+            end = bounds.exists(key.topic(), queueId)
+                    ? ends.endBefore(key.topic(), queueId, logOffset)
+                    : Long.MAX_VALUE;
+        } catch (UncheckedIOException unreadable) {
+            LOG.error(
+                    "consumer offset not checked topic=[{}] queue=[{}]",
+                    Quoted.bounded(key.topic()),
+                    queueId,
+                    unreadable);
+            return false;
+        }
+        long before = progress.update(queueId, now -> now.withOffset(Math.min(now.offset(), end)))
+                .offset();
+        if (before > end) {
+            LOG.warn(
+                    "consumer offset moved back because messages were lost group=[{}] topic=[{}]"
+                            + " queue=[{}] offset=[{}] end=[{}]",
+                    Quoted.bounded(key.group()),
+                    Quoted.bounded(key.topic()),
+                    queueId,
+                    before,
+                    end);
+        }
+        return before > end;
+    }
+
+    synchronized void maintain() {
+        generations.history().renewDeletions(topic -> bounds.exists(topic, 0), clock.wallMillis());
+        boolean isFull = !generations.expire();
+        if (isFull && !wasFull) {
+            LOG.warn("too many connections read queues after a break, further consumers are not moved back");
+        }
+        wasFull = isFull;
+    }
+}

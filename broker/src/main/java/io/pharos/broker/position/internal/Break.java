@@ -1,0 +1,42 @@
+package io.pharos.broker.position.internal;
+
+import java.time.Duration;
+
+/**
+ * A point in the log after which queue offsets may have been used for other messages than before. It starts a generation of
+ * every queue, or for a deletion, of one topic's queues.
+ *
+ * @param generation the id of the generation that it starts; unique also among abandoned histories
+ * @param logOffset the earlier generation has the messages before this offset in common with the new one
+ * @param millis when it happened; for a deletion, when the topic was last seen missing
+ */
+public record Break(String generation, Cause cause, long logOffset, long millis) {
+    /** How long an offset without a generation is doubted. After that, it is more likely a seek than a leftover. */
+    public static final Duration DOUBT = Duration.ofDays(1);
+
+    private static final Duration DOUBT_AFTER_RESTART = Duration.ofMinutes(2);
+
+    /** What has happened. The names are stored. */
+    public enum Cause {
+        /** A master starts with an empty store, which may replace a lost one. */
+        NEW_STORE,
+        /** A master starts after a clean stop. Nothing is lost, unless its directory is an older copy. */
+        RESTART,
+        /** A crash, a restore, a forced election or a promotion. */
+        LOSS,
+        DELETION
+    }
+
+    boolean isRecent(long nowMillis) {
+        return nowMillis - millis < DOUBT.toMillis();
+    }
+
+    /** Whether it casts doubt on the offset of a caller that sends no generation. */
+    boolean doubts(Caller.Kind kind, boolean isLatest, long nowMillis) {
+        return switch (cause) {
+            case NEW_STORE -> false;
+            case RESTART -> isLatest && kind == Caller.Kind.PUSH && nowMillis - millis < DOUBT_AFTER_RESTART.toMillis();
+            case LOSS, DELETION -> isRecent(nowMillis);
+        };
+    }
+}

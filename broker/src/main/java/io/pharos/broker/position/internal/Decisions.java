@@ -1,0 +1,92 @@
+package io.pharos.broker.position.internal;
+
+import io.pharos.broker.position.internal.Caller.Kind;
+import io.pharos.broker.position.internal.Redirect.Reason;
+import java.util.Optional;
+
+/**
+ * Decides what a pull or a commit gets, as pure functions of the group's {@link Position} and the caller's {@link Claim}.
+ *
+ * <pre>
+ * phase          event                                    next phase
+ * any            an operator resets the group             ResetPending
+ * any            an operator copies offsets               Consuming
+ * ResetPending   a pull or pop at the target              Redelivering, or Consuming at the queue's end
+ * ResetPending   a consumer that can seek pulls before    the same; it is redirected only once
+ * Redelivering   deliveries reach the queue's former end  Consuming
+ * Redelivering   a consumer or a tool seeks ahead         Consuming
+ * </pre>
+ *
+ * <p>A {@link Break} changes no phase. It limits the claims of callers that have not read the queue since, each by itself, so
+ * one member's progress never vouches for another member's offset. Stored offsets are valid in the current generation, because a
+ * master moves them back before it serves.
+ */
+public final class Decisions {
+    private Decisions() {}
+
+    /**
+     * An offset that a caller presents.
+     *
+     * @param validTo offsets up to this one mean the same to the caller as they do in the queue now
+     * @param sendsGeneration whether the caller is Pharos's client, which keeps its unprocessed messages when it is moved back
+     * @param isContinuation whether the offset is known to continue the caller's own deliveries, and so is no rewind
+     */
+    public record Claim(Kind kind, long offset, long validTo, boolean sendsGeneration, boolean isContinuation) {}
+
+    /** The position after a request, and what the request gets. */
+    public record Step<R>(Position position, R result) {}
+
+    /** Decides on a pull in a queue that ends at {@code end}. Without a redirect, it is served. */
+    public static Step<Optional<Redirect>> pull(Position position, Claim claim, long end) {
+        long stored = position.offset();
+        if (position.isResetPending()) {
+            if (claim.offset == stored) {
+                return new Step<>(position.followReset(end), Optional.empty());
+            }
+            // The target is repeated until it is followed: a response may be lost, and 4.9 clients wait for 10 s.
+            boolean mayInsist = claim.kind != Kind.PUSH && claim.offset < stored;
+            return new Step<>(
+                    mayInsist ? position.followReset(end) : position,
+                    Optional.of(new Redirect(stored, Reason.OFFSET_RESET, true)));
+        }
+        long safeTo = claim.kind == Kind.BROADCAST ? claim.validTo : Math.max(claim.validTo, stored);
+        if (claim.offset > safeTo) {
+            return new Step<>(position, Optional.of(moveBack(claim, stored, safeTo)));
+        }
+        if (claim.kind != Kind.PUSH) {
+            return new Step<>(position.seek(claim.offset), Optional.empty());
+        }
+        boolean isOvertaken = claim.isContinuation && claim.offset < stored && stored <= end;
+        return new Step<>(
+                position,
+                isOvertaken ? Optional.of(new Redirect(stored, Reason.CONSUMED_MEANWHILE, false)) : Optional.empty());
+    }
+
+    /** Apache RocketMQ's push consumers discard what they have fetched when they are moved, so that must come again. */
+    private static Redirect moveBack(Claim claim, long stored, long safeTo) {
+        if (!claim.sendsGeneration && claim.kind == Kind.PUSH && stored != Position.NO_OFFSET) {
+            return new Redirect(stored, Reason.MESSAGES_LOST, true);
+        }
+        boolean needsBuffer = !claim.sendsGeneration && claim.kind == Kind.BROADCAST && safeTo > 0;
+        return new Redirect(safeTo, Reason.MESSAGES_LOST, !needsBuffer);
+    }
+
+    /** Decides on a commit in a queue that ends at {@code end}. */
+    public static Step<CommitResult> commit(Position before, Claim claim, long end) {
+        Position position = claim.kind == Kind.TOOL ? before.seek(claim.offset) : before;
+        if (position.isResetPending()
+                || (position.phase() instanceof Position.Redelivering again && claim.offset > again.delivered())) {
+            return new Step<>(position, CommitResult.OUTDATED);
+        }
+        if (claim.offset == position.offset()) {
+            return new Step<>(position, CommitResult.UNCHANGED);
+        }
+        if (claim.offset > claim.validTo) {
+            return new Step<>(position, CommitResult.OUTDATED);
+        }
+        if (claim.isContinuation && claim.offset < position.offset() && position.offset() <= end) {
+            return new Step<>(position, CommitResult.OVERTAKEN);
+        }
+        return new Step<>(position.withOffset(claim.offset), CommitResult.STORED);
+    }
+}

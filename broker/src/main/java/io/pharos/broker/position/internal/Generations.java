@@ -1,0 +1,213 @@
+package io.pharos.broker.position.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.position.internal.ConnectionCursors.Cursor;
+import io.pharos.protocol.internal.pull.ContinuedPull;
+import io.pharos.remoting.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the generation of a caller's offset, and from it, how far that offset is valid. Thread-safe.
+ *
+ * <p>Pharos's client sends the generation. For other clients, it is the one in which this broker last served the connection or
+ * the client. Without such a record, the caller may have missed every break that is still in doubt.
+ */
+public final class Generations {
+    private static final Evidence NO_DOUBT = new Evidence(List.of(), Long.MAX_VALUE, true);
+
+    private final History history = new History();
+    private final ClientGenerations clients = new ClientGenerations();
+    private final ConnectionCursors cursors = new ConnectionCursors();
+    private final QueueEnds ends;
+    private final Clock clock;
+    private final Consumer<String> log;
+
+    /**
+     * What is known about a caller's offsets in a queue.
+     *
+     * @param missed the breaks since the caller's generation
+     * @param received the highest offset that it has received in the current generation
+     * @param isCurrent whether it has pulled in the current generation, so that a jump is a seek
+     */
+    public record Evidence(List<Break> missed, long received, boolean isCurrent) {}
+
+    /** {@code log} receives the {@link HistoryFormat} lines that the other replicas need. */
+    public Generations(QueueEnds ends, Clock clock, Consumer<String> log) {
+        this.ends = ends;
+        this.clock = clock;
+        this.log = log;
+    }
+
+    public History history() {
+        return history;
+    }
+
+    /** Never blocks. */
+    public Evidence evidence(Caller caller) {
+        String sent = caller.generation();
+        if (caller.kind() == Caller.Kind.TOOL || ContinuedPull.DELIBERATE.equals(sent)) {
+            return NO_DOUBT;
+        }
+        List<Break> breaks = history.of(caller.topic());
+        String current = History.generation(breaks);
+        if (sent != null) {
+            return sent.equals(current) ? NO_DOUBT : since(sent, breaks);
+        }
+        List<Break> doubted = doubted(breaks, caller.kind());
+        if (doubted.isEmpty()) {
+            return NO_DOUBT;
+        }
+        long lookedUp = Math.max(lookedUp(caller, "", current), lookedUp(caller, caller.group(), current));
+        Cursor cursor = cursors.find(caller.connection().id(), key(caller));
+        if (cursor != null && cursor.generation().equals(current)) {
+            return new Evidence(List.of(), Math.max(lookedUp, cursor.validTo()), true);
+        }
+        doubted.retainAll(after(cursor != null ? cursor.generation() : recorded(caller), breaks));
+        // Without a cursor, a consumer would be moved back at every pull.
+        return doubted.isEmpty() || cursors.isFull() ? NO_DOUBT : new Evidence(doubted, lookedUp, false);
+    }
+
+    private long lookedUp(Caller caller, String group, String generation) {
+        Cursor cursor = cursors.find(caller.connection().id(), lookupKey(group, caller.topic(), caller.queueId()));
+        return cursor != null && cursor.generation().equals(generation) ? cursor.validTo() : 0;
+    }
+
+    /** An unknown generation is that of an abandoned history or an older build. It may have ended at any recent break. */
+    private Evidence since(String generation, List<Break> breaks) {
+        long now = clock.wallMillis();
+        boolean isKnown = history.contains(generation);
+        List<Break> missed = after(generation, breaks).stream()
+                .filter(event -> isKnown || event.cause() == Break.Cause.DELETION || event.isRecent(now))
+                .toList();
+        return missed.isEmpty() ? NO_DOUBT : new Evidence(missed, 0, false);
+    }
+
+    private List<Break> doubted(List<Break> breaks, Caller.Kind kind) {
+        long now = clock.wallMillis();
+        List<Break> doubted = new ArrayList<>();
+        for (int i = 0; i < breaks.size(); i++) {
+            if (breaks.get(i).doubts(kind, i == breaks.size() - 1, now)) {
+                doubted.add(breaks.get(i));
+            }
+        }
+        return doubted;
+    }
+
+    /** All breaks, if none of them starts the generation. */
+    private static List<Break> after(@Nullable String generation, List<Break> breaks) {
+        int from = breaks.size();
+        while (from > 0 && !breaks.get(from - 1).generation().equals(generation)) {
+            from--;
+        }
+        return breaks.subList(from, breaks.size());
+    }
+
+    private @Nullable String recorded(Caller caller) {
+        String clientId = caller.clientId();
+        return clientId == null ? null : clients.find(Hashes.of(key(caller), clientId, ""));
+    }
+
+    /** The offset up to which the caller's offsets are valid. Reads the queue only for an offset that it has not received. */
+    public long validTo(Caller caller, Evidence evidence, long offset) {
+        return mayBlock(evidence, offset)
+                ? Math.max(evidence.received, intactTo(caller.topic(), caller.queueId(), evidence.missed))
+                : evidence.received;
+    }
+
+    /** Whether {@link #validTo} reads the queue. */
+    public static boolean mayBlock(Evidence evidence, long offset) {
+        return offset > evidence.received && !evidence.missed.isEmpty();
+    }
+
+    /** The offset up to which a queue is the same as before these breaks. May block. */
+    public long intactTo(String topic, int queueId, List<Break> breaks) {
+        if (breaks.isEmpty()) {
+            return Long.MAX_VALUE;
+        } else if (breaks.get(0).cause() == Break.Cause.DELETION) {
+            return 0;
+        }
+        return ends.endBefore(
+                topic,
+                queueId,
+                breaks.stream().mapToLong(Break::logOffset).min().orElseThrow());
+    }
+
+    /** Records that a caller's pull is served in a generation, and that its offsets up to {@code validTo} are valid. */
+    public void served(Caller caller, String generation, long validTo) {
+        if (caller.kind() == Caller.Kind.TOOL || !isInDoubt(caller.topic())) {
+            return;
+        }
+        long now = clock.wallMillis();
+        cursors.raise(caller.connection(), key(caller), new Cursor(generation, validTo, now));
+        String clientId = caller.clientId();
+        if (clientId != null && caller.generation() == null && !generation.equals(recorded(caller))) {
+            var entry = new ClientGenerations.Entry(Hashes.of(key(caller), clientId, ""), generation, now);
+            clients.put(entry);
+            log.accept(HistoryFormat.line(entry));
+        }
+    }
+
+    /** See {@link Positions#delivered}. */
+    public void delivered(long connectionId, String group, String topic, int queueId, long next) {
+        if (!cursors.isEmpty()) {
+            cursors.advance(connectionId, key(group, topic, queueId), next);
+        }
+    }
+
+    /** See {@link Positions#lookedUp}. */
+    public void lookedUp(
+            Connection connection, String group, String topic, int queueId, String generation, long offset) {
+        if (offset > 0 && isInDoubt(topic)) {
+            cursors.raise(
+                    connection, lookupKey(group, topic, queueId), new Cursor(generation, offset, clock.wallMillis()));
+        }
+    }
+
+    private boolean isInDoubt(String topic) {
+        return !doubted(history.of(topic), Caller.Kind.PUSH).isEmpty();
+    }
+
+    private static long key(Caller caller) {
+        return key(caller.group(), caller.topic(), caller.queueId());
+    }
+
+    private static long key(String group, String topic, int queueId) {
+        return Hashes.of(queueId, group, topic);
+    }
+
+    private static long lookupKey(String group, String topic, int queueId) {
+        return key(group, topic, ~queueId);
+    }
+
+    /** Frees what is no longer needed. Returns false if so many cursors remain that further consumers go unchecked. */
+    public boolean expire() {
+        long now = clock.wallMillis();
+        clients.expire(now);
+        cursors.expire(now);
+        return !cursors.isFull();
+    }
+
+    /** The replicated state, as {@link HistoryFormat} lines. */
+    public List<String> lines() {
+        return Stream.concat(
+                        history.entries().stream().map(entry -> HistoryFormat.line(entry.event(), entry.topic())),
+                        clients.entries().stream().map(HistoryFormat::line))
+                .toList();
+    }
+
+    /** Adds the state in lines. */
+    public void apply(List<String> lines) {
+        lines.forEach(line -> HistoryFormat.read(line, history::add, clients::put));
+    }
+
+    /** Replaces the replicated state. */
+    public void replace(List<String> lines) {
+        history.clear();
+        clients.clear();
+        apply(lines);
+    }
+}

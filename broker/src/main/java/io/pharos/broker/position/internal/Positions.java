@@ -1,0 +1,44 @@
+package io.pharos.broker.position.internal;
+
+import io.pharos.remoting.Connection;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the {@link Decisions} to the positions of all groups. Thread-safe. */
+public interface Positions {
+    /** The current generation of a topic's queues. */
+    String generation(String topic);
+
+    /** Whether this broker checks the generations that pulls send. A slave may not have the latest break yet. */
+    boolean checksGenerations();
+
+    /** Whether a decision on offsets up to this one may read from disk. */
+    boolean mayBlock(Caller caller, long offset);
+
+    /**
+     * Decides on a pull, and returns null if it is served.
+     *
+     * @param isContinuation see {@link Decisions.Claim}
+     */
+    @Nullable
+    Redirect pull(Caller caller, long offset, boolean isContinuation);
+
+    /**
+     * Decides on a commit. Pops continue at an accepted offset.
+     *
+     * @throws io.pharos.protocol.frame.RequestFailed with code 29 for an impossible offset, or 1 if the table is full
+     */
+    CommitResult commit(Caller caller, long offset, boolean isContinuation);
+
+    /** Follows a pending reset for a pull that waits at its target. */
+    void followReset(String group, String topic, int queueId);
+
+    /** Records that a connection has received a queue's messages up to before {@code next}. */
+    void delivered(long connectionId, String group, String topic, int queueId, long next);
+
+    /**
+     * Records that a connection has looked up an offset, by a request that arrived in a generation.
+     *
+     * @param group empty if the request names none
+     */
+    void lookedUp(Connection connection, String group, String topic, int queueId, String generation, long offset);
+}

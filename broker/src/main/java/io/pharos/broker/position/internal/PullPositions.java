@@ -1,0 +1,26 @@
+package io.pharos.broker.position.internal;
+
+import io.pharos.protocol.broker.PullMessage;
+import org.jspecify.annotations.Nullable;
+
+/** The positions as pulls use them. Thread-safe. */
+public interface PullPositions {
+    /** The generation that a response to Pharos's client names; null on a slave. */
+    default @Nullable String generation(String topic) {
+        return null;
+    }
+
+    /** The id of a group's member on a connection; null before its heartbeat. */
+    default @Nullable String clientId(String group, long connectionId) {
+        return null;
+    }
+
+    /** Whether {@link #decide} may read from disk. */
+    default boolean mayBlock(PullMessage pull, Caller caller) {
+        return false;
+    }
+
+    /** Applies the commit that a pull carries, and decides on the pull. Returns null if it is served. */
+    @Nullable
+    Redirect decide(PullMessage pull, Caller caller);
+}

@@ -1,0 +1,13 @@
+package io.pharos.broker.position.internal;
+
+/** Where queues ended earlier. Thread-safe. May block, and throws {@link java.io.UncheckedIOException} for a failed read. */
+@FunctionalInterface
+public interface QueueEnds {
+    /** The offset after a queue's last message that is before a log offset. */
+    long endBefore(String topic, int queueId, long logOffset);
+
+    /** An offset that a queue has certainly reached. Opens no queue. */
+    default long reached(String topic, int queueId) {
+        return 0;
+    }
+}

@@ -1,0 +1,95 @@
+package io.pharos.broker.position.internal;
+
+import static io.pharos.broker.position.internal.Caller.Kind.BROADCAST;
+import static io.pharos.broker.position.internal.Caller.Kind.POLL;
+import static io.pharos.broker.position.internal.Caller.Kind.PUSH;
+import static io.pharos.broker.position.internal.Caller.Kind.TOOL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.broker.position.internal.Caller.Kind;
+import io.pharos.broker.position.internal.Decisions.Claim;
+import io.pharos.broker.position.internal.Redirect.Reason;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DecisionsTest {
+    private static final long END = 100;
+    private static final long VALID = Long.MAX_VALUE;
+
+    private static Claim claim(Kind kind, long offset, long validTo) {
+        return new Claim(kind, offset, validTo, false, false);
+    }
+
+    /** Offsets up to 50 are valid. */
+    @ParameterizedTest
+    @CsvSource({
+        "PUSH,      false, 20, 50,   ,",
+        "PUSH,      false, 20, 51, 20, true",
+        "PUSH,      false, -1, 51, 50, true",
+        "PUSH,      false, 70, 60,   ,",
+        "PUSH,      true,  20, 51, 50, true",
+        "POLL,      false, 20, 51, 50, true",
+        "POLL,      false, 70, 80, 70, true",
+        "BROADCAST, false, 70, 60, 50, false",
+        "BROADCAST, true,  70, 60, 50, true"
+    })
+    void pullAfterABreakContinuesWhereNothingIsSkipped(
+            Kind kind, boolean sendsGeneration, long stored, long offset, Long target, Boolean dropsBuffer) {
+        var step = Decisions.pull(Position.at(stored), new Claim(kind, offset, 50, sendsGeneration, false), END);
+
+        assertThat(step.result())
+                .isEqualTo(Optional.ofNullable(target).map(to -> new Redirect(to, Reason.MESSAGES_LOST, dropsBuffer)));
+        assertThat(step.position()).as("other members are not disturbed").isEqualTo(Position.at(stored));
+    }
+
+    @Test
+    void broadcastingConsumerOfADeletedTopicDropsItsMessages() {
+        assertThat(Decisions.pull(Position.NONE, claim(BROADCAST, 5, 0), END).result())
+                .contains(new Redirect(0, Reason.MESSAGES_LOST, true));
+    }
+
+    @Test
+    void commitFromBeforeABreakIsIgnored() {
+        Position position = Position.at(20);
+
+        assertThat(Decisions.commit(position, claim(POLL, 51, 50), END))
+                .isEqualTo(new Decisions.Step<>(position, CommitResult.OUTDATED));
+        assertThat(Decisions.commit(position, claim(POLL, 50, 50), END))
+                .isEqualTo(new Decisions.Step<>(Position.at(50), CommitResult.STORED));
+    }
+
+    @Test
+    void resetIsRepeatedUntilFollowedAndThenOnlyRedeliveredMessagesCount() {
+        Position pending = Position.resetTo(30);
+        var ahead = Decisions.pull(pending, claim(PUSH, 80, VALID), END);
+        assertThat(ahead.result()).contains(new Redirect(30, Reason.OFFSET_RESET, true));
+        assertThat(ahead.position()).isEqualTo(pending);
+        assertThat(Decisions.commit(pending, claim(TOOL, 40, VALID), END).result())
+                .isEqualTo(CommitResult.OUTDATED);
+
+        Position reading =
+                Decisions.pull(pending, claim(PUSH, 30, VALID), END).position().delivered(30, 40);
+
+        assertThat(Decisions.commit(reading, claim(PUSH, 40, VALID), END).result())
+                .isEqualTo(CommitResult.STORED);
+        assertThat(Decisions.commit(reading, claim(PUSH, 80, VALID), END).result())
+                .isEqualTo(CommitResult.OUTDATED);
+        assertThat(Decisions.commit(reading, claim(TOOL, 80, VALID), END).result())
+                .isEqualTo(CommitResult.STORED);
+    }
+
+    @Test
+    void memberThatAnotherHasOvertakenCannotRewindTheGroup() {
+        Claim stale = new Claim(PUSH, 10, VALID, false, true);
+
+        assertThat(Decisions.pull(Position.at(40), stale, END).result())
+                .contains(new Redirect(40, Reason.CONSUMED_MEANWHILE, false));
+        assertThat(Decisions.commit(Position.at(40), stale, END).result()).isEqualTo(CommitResult.OVERTAKEN);
+        assertThat(Decisions.commit(Position.at(40), claim(PUSH, 10, VALID), END)
+                        .result())
+                .as("a rewind on purpose")
+                .isEqualTo(CommitResult.STORED);
+    }
+}
