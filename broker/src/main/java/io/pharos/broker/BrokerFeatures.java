@@ -16,9 +16,11 @@ import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.feature.GroupsFeature;
 import io.pharos.broker.handler.internal.feature.AdministrationFeature;
 import io.pharos.broker.handler.internal.feature.ProgressFeature;
+import io.pharos.broker.handler.internal.feature.RepairFeature;
 import io.pharos.broker.handler.internal.feature.SettingsFeature;
 import io.pharos.broker.lite.internal.feature.LiteFeature;
 import io.pharos.broker.mirror.internal.feature.MirrorFeature;
+import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.pop.internal.feature.PopFeature;
 import io.pharos.broker.priority.internal.feature.PrioritiesFeature;
@@ -33,7 +35,14 @@ import io.pharos.broker.replica.internal.feature.MigrationFeature;
 import io.pharos.broker.replica.internal.feature.ReplicationFeature;
 import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.replication.internal.Promotion;
+import io.pharos.broker.retention.internal.Purger;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
+import io.pharos.broker.retry.internal.DroppedLetters;
+import io.pharos.broker.retry.internal.GroupQueues;
+import io.pharos.broker.retry.internal.RetryMover;
+import io.pharos.broker.retry.internal.feature.DeadLettersFeature;
+import io.pharos.broker.retry.internal.feature.RetriesFeature;
+import io.pharos.broker.send.Retrying;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.stats.internal.feature.MemoryFeature;
 import io.pharos.broker.stats.internal.feature.StatisticsFeature;
@@ -64,6 +73,8 @@ final class BrokerFeatures {
 
     private record State(
             Topics topics,
+            Purger purger,
+            DroppedLetters dropped,
             TierFeature tier,
             Groups groups,
             AccessFeature rights,
@@ -71,7 +82,13 @@ final class BrokerFeatures {
             DelayedMessages delays,
             Statistics stats) {}
 
-    private record Consumers(NameServers nameServers, ClientsFeature clients, LongPolls polls, PullFeature pull) {}
+    private record Consumers(
+            NameServers nameServers,
+            ClientsFeature clients,
+            GroupQueues queues,
+            LongPolls polls,
+            PullFeature pull,
+            ProgressFeature progress) {}
 
     private record Sends(TimersFeature timers, TransactionsFeature transactions, SendFeature send) {}
 
@@ -114,7 +131,9 @@ final class BrokerFeatures {
                 .messages();
         Statistics stats =
                 features.add(new StatisticsFeature(context, topics, groups)).statistics();
-        return new State(topics, tier, groups, rights, offsets, delays, stats);
+        var dropped =
+                features.add(new DeadLettersFeature(context, storage, topics)).dropped();
+        return new State(topics, retention.purger(), dropped, tier, groups, rights, offsets, delays, stats);
     }
 
     private Consumers addClientsAndPulls(State state) throws IOException {
@@ -123,7 +142,8 @@ final class BrokerFeatures {
                 .nameServers();
         var clients = features.add(new ClientsFeature(
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
-        LongPolls polls = features.add(new QueuesFeature(context, store)).polls();
+        var queues = new GroupQueues(store, state.dropped);
+        LongPolls polls = features.add(new QueuesFeature(context, queues)).polls();
         var pull = features.add(new PullFeature(
                 context,
                 store,
@@ -137,8 +157,9 @@ final class BrokerFeatures {
         Pulling pulls = pull.pulling();
         features.add(new MembershipFeature(
                 context, clients, state.topics, state.groups, nameServers, pulls, pull.filters()));
-        features.add(new ProgressFeature(context, state.offsets, clients, pulls, state.stats));
-        return new Consumers(nameServers, clients, polls, pull);
+        var progress = features.add(
+                new ProgressFeature(context, state.offsets, clients, pulls, state.stats, state.groups, state.dropped));
+        return new Consumers(nameServers, clients, queues, polls, pull, progress);
     }
 
     private Sends addSends(State state, Consumers consumers) {
@@ -188,6 +209,7 @@ final class BrokerFeatures {
                 state.stats,
                 frontEnds.cluster(),
                 popThreads));
+        addRetriesAndRepairs(state, consumers, sends.send.retrying(), pops);
         var lite = features.add(new LiteFeature(
                 context,
                 storage,
@@ -208,10 +230,30 @@ final class BrokerFeatures {
                         consumers.clients.registry(),
                         pops.service(),
                         lite.progress(),
+                        consumers.progress.lag(),
+                        state.dropped,
                         consumers.pull.filters(),
                         context.clock()),
                 traces));
         return frontEnds;
+    }
+
+    private void addRetriesAndRepairs(State state, Consumers consumers, Retrying retrying, PopFeature pops) {
+        Offsets offsets = state.offsets.table();
+        var sources = new RetryMover.Sources(
+                store,
+                storage.state(),
+                state.topics,
+                offsets,
+                consumers.clients.registry(),
+                pops.service(),
+                pops::retryTopics,
+                retrying,
+                context.clock(),
+                context.logLimiter());
+        features.add(new RetriesFeature(sources, storage.scheduler(), consumers.queues));
+        features.add(new RepairFeature(
+                store, offsets, state.groups, state.purger, consumers.clients, consumers.progress, pops));
     }
 
     private void addOperations(State state, Consumers consumers, FrontEndFeature frontEnds, Promotion promotion)

@@ -53,6 +53,9 @@ import io.pharos.protocol.internal.access.GetAcl;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.PurgeTopic;
+import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.LiteSubscription;
 import io.pharos.protocol.internal.quota.DeleteQuota;
@@ -339,6 +342,9 @@ class AccessMatrixTest {
                 pop(group, topic, 0),
                 new ChangeLiteSubscriptions(List.of(new LiteSubscription(
                         LiteSubscription.Action.PARTIAL_ADD, "client-other", group, topic, List.of("a"), null))),
+                new PurgeTopic(topic, PurgeTopic.ALL, false, List.of()),
+                new SkipMessage(group, topic, 0, SkipMessage.OLDEST, false),
+                new DropDeadLetters(group, 0, List.of(0L)),
                 new CreateTopic(config, "TBW102", null),
                 new CreateTopics(List.of(config)),
                 new CreateGroup(GroupConfig.of(group)),

@@ -128,6 +128,9 @@ class MessageLookupTest {
     }
 
     private static Outcome outcome(Request request, Command response) {
+        if (request instanceof SendBack && String.valueOf(response.remark()).contains("topic was deleted")) {
+            return Outcome.MISSING;
+        }
         return switch (response.code()) {
             case ResponseCode.SUCCESS ->
                 request instanceof TraceMessage
@@ -194,6 +197,8 @@ class MessageLookupTest {
             assertThat(outcomes(user, delayed)).isEqualTo(all(Outcome.MISSING));
         }
         assertThat(rig.ask(broker, ROOT, inDelayTopic).code()).isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+        assertThat(rig.ask(broker, ROOT, BrokerRig.pull("%DLQ%" + SHOP, 0, 0)).code())
+                .isEqualTo(ResponseCode.TOPIC_NOT_EXIST);
     }
 
     @Test

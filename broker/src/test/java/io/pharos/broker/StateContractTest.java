@@ -99,6 +99,13 @@ class StateContractTest {
                 "mirror 01 08 77657374 02",
                 "mirror 02 02",
                 "mirror 05 06 613a31"));
+        HISTORIES.add(StateHistory.scripted(
+                "dropped-letters",
+                shared,
+                "level 00000005",
+                "dropped 01 0006 25444c512567 00000000 0000000000000000 00000002 0000000000000007 0000000000000002",
+                "dropped 01 0006 25444c512568 00000001 0000000000000000 00000001 0000000000000000",
+                "dropped 01 0006 25444c512567 00000000 0000000000000003 00000001 0000000000000005"));
         for (StateHistory history : HISTORIES) {
             try (StateReplica replica = new StateReplica(shared.resolve("replay-" + history), history.settings)) {
                 Path atCut = replica.applyTo(history, history.cut());

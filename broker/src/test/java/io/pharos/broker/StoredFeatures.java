@@ -11,7 +11,9 @@ import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.feature.GroupsFeature;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.offset.Directory;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.Reports;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.settings.internal.LiveConfig;
@@ -20,13 +22,16 @@ import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.PendingRestore;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.MessageStore;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /** The features that keep tables on the disk, as a master without a port and without periodic work. */
 final class StoredFeatures {
@@ -99,7 +104,29 @@ final class StoredFeatures {
     }
 
     void showLag(BrokerMetrics metrics, Clock clock) {
-        offsets.showLag(metrics, clock);
+        Directory names = new Directory() {
+            @Override
+            public TopicConfig topic(String topic) {
+                return topics().find(topic);
+            }
+
+            @Override
+            public boolean hasGroup(String group) {
+                return groups.table().contains(group);
+            }
+
+            @Override
+            public Collection<String> groups() {
+                return groups.table().all().keySet();
+            }
+
+            @Override
+            public Set<String> subscribed(String group) {
+                return Set.of();
+            }
+        };
+        Reports reports = new Reports(offsets(), offsets.queues(), names, null, null, clock);
+        offsets.showLag(metrics, reports.lag(), clock);
     }
 
     /** Returns the problems of the stop. */

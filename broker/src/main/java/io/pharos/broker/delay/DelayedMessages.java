@@ -6,6 +6,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.broker.schedule.internal.WorkLoop;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.protocol.broker.DelayOffsets;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -320,7 +321,7 @@ public final class DelayedMessages implements ArrivalListener {
         public boolean deliver(DelayLevel level, MessageRecord record) {
             Message message = WaitingRoom.leave(record);
             // A deleted topic may have been recreated, and must not receive the old topic's messages.
-            boolean isDeleted = message != null && record.physicalOffset() < store.begun(message.topic());
+            boolean isDeleted = new MessageLookup(store).isDeleted(record);
             int count = message == null || isDeleted ? 0 : writeQueues.applyAsInt(message.topic());
             if (message != null && count > 0) {
                 // The topic may have fewer queues than when the message was sent, and removed queues are not consumed.

@@ -94,8 +94,10 @@ public final class Deletions {
      */
     private Set<String> popRetryTopicsOf(String topic) {
         Set<String> retries = new TreeSet<>();
+        topics.all().keySet().stream()
+                .filter(name -> name.startsWith(Names.RETRY) && name.endsWith("+" + topic))
+                .forEach(retries::add);
         for (String group : offsets.groupsOf(topic)) {
-            retries.add(Names.RETRY + group + "+" + topic);
             String legacy = Names.RETRY + group + "_" + topic;
             if (groups.find(group + "_" + topic) == null
                     && offsets.find(group, legacy, 0).isPresent()) {

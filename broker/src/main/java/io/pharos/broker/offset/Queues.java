@@ -11,6 +11,11 @@ public interface Queues extends QueueBounds {
      */
     long offsetByTime(String topic, int queueId, long millis, boolean lower);
 
+    /** One more than the highest id of a topic's queues that have had messages, including removed ones. Never blocks. */
+    default int queueIdLimit(String topic) {
+        return 0;
+    }
+
     /** When a message was stored, by wall-clock milliseconds; -1 when the queue does not have it. */
     long storeTime(String topic, int queueId, long offset);
 

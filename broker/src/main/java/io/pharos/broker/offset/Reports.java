@@ -2,20 +2,23 @@ package io.pharos.broker.offset;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerIdentity;
+import io.pharos.broker.offset.internal.GroupLag;
+import io.pharos.broker.offset.internal.LagFacts;
 import io.pharos.protocol.broker.BrokerConsumeStats;
 import io.pharos.protocol.broker.ConsumeStats;
 import io.pharos.protocol.broker.ConsumeTimeSpans;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.TopicStats;
+import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,7 @@ public final class Reports {
     private final Rates rates;
     private final BrokerIdentity identity;
     private final Clock clock;
+    private final OffsetLag lag;
 
     /**
      * Creates the reports.
@@ -37,12 +41,30 @@ public final class Reports {
      */
     public Reports(
             Offsets offsets, Queues queues, Directory directory, Rates rates, BrokerIdentity identity, Clock clock) {
+        this(offsets, queues, directory, rates, identity, clock, LagFacts.NONE);
+    }
+
+    /** Creates the reports of a broker. Not part of the public API. */
+    public Reports(
+            Offsets offsets,
+            Queues queues,
+            Directory directory,
+            Rates rates,
+            BrokerIdentity identity,
+            Clock clock,
+            LagFacts facts) {
+        lag = new OffsetLag(offsets, queues, directory, facts);
         this.offsets = offsets;
         this.queues = queues;
         this.directory = directory;
         this.rates = rates;
         this.identity = identity;
         this.clock = clock;
+    }
+
+    /** The computation of lag. Not part of the public API. */
+    public GroupLag lag() {
+        return lag;
     }
 
     /** Returns the offset range of each read or write queue of a topic. */
@@ -62,14 +84,14 @@ public final class Reports {
      * Returns a group's progress in topics. Unknown topics are omitted.
      *
      * @param topics exactly the topics to report, whether subscribed or not; empty to use {@code topic}
-     * @param topic a single topic, or null for all in which the group has offsets. A topic is omitted if members are
+     * @param topic a single topic, or null for all in which the group has offsets or retries. A topic is omitted if members are
      *     online and none of them subscribes to it
      */
     public ConsumeStats progress(String group, Collection<String> topics, @Nullable String topic) {
         Set<String> chosen = new HashSet<>(topics);
         if (chosen.isEmpty()) {
-            chosen.addAll(topic == null ? offsets.topicsOf(group) : Set.of(topic));
-            chosen.removeIf(name -> isUnsubscribed(group, name));
+            chosen.addAll(topic == null ? topicsOf(group) : Set.of(topic));
+            chosen.removeIf(name -> lag.hasLeft(group, name));
         }
         SortedMap<MessageQueue, ConsumeStats.Progress> all = new TreeMap<>();
         double tps = 0;
@@ -92,9 +114,9 @@ public final class Reports {
         SortedMap<String, List<ConsumeStats>> groups = new TreeMap<>();
         for (String group : directory.groups()) {
             List<ConsumeStats> topics = new ArrayList<>();
-            for (String topic : offsets.topicsOf(group)) {
+            for (String topic : topicsOf(group)) {
                 TopicConfig config = directory.topic(topic);
-                if (config != null && (config.order() || !orderOnly) && !isUnsubscribed(group, topic)) {
+                if (config != null && (config.order() || !orderOnly) && !lag.hasLeft(group, topic)) {
                     topics.add(new ConsumeStats(
                             progress(group, config, config.writeQueues()), rates.getTps(group, topic)));
                 }
@@ -156,28 +178,26 @@ public final class Reports {
         return new ConsumeTimeSpans.Span(queue(topic, queueId), first, last, consumed, delay);
     }
 
+    private Set<String> topicsOf(String group) {
+        Set<String> topics = new TreeSet<>(offsets.topicsOf(group));
+        topics.addAll(lag.retryTopicsOf(group));
+        return topics;
+    }
+
+    /** As in Apache RocketMQ, an empty queue is listed only if its id is below a count. */
     private SortedMap<MessageQueue, ConsumeStats.Progress> progress(String group, TopicConfig topic, int count) {
         SortedMap<MessageQueue, ConsumeStats.Progress> all = new TreeMap<>();
-        for (int queueId = 0; queueId < count; queueId++) {
-            all.put(queue(topic.name(), queueId), progress(group, topic.name(), queueId));
+        for (GetGroupLag.Queue at : lag.of(group, topic.name())) {
+            if (at.queueId() < count || (at.state() != GetGroupLag.State.REMOVED && at.unconsumed() > 0)) {
+                long last = at.offset() > 0 ? queues.storeTime(at.topic(), at.queueId(), at.offset() - 1) : 0;
+                // Tools subtract the offsets, so the consumer offset includes all that is no longer owed.
+                long consumed = at.max() - at.unconsumed();
+                all.put(
+                        queue(at.topic(), at.queueId()),
+                        new ConsumeStats.Progress(at.max(), consumed, consumed + at.inFlight(), Math.max(0, last)));
+            }
         }
         return all;
-    }
-
-    private ConsumeStats.Progress progress(String group, String topic, int queueId) {
-        long consumed = offsets.find(group, topic, queueId).orElse(0);
-        OptionalLong pulled = offsets.findPulled(group, topic, queueId);
-        long last = consumed > 0 ? queues.storeTime(topic, queueId, consumed - 1) : 0;
-        // Tools subtract the offsets, so messages that pop consumers acknowledged out of order are counted in.
-        consumed += offsets.finishedAfter(group, topic, queueId, consumed);
-        return new ConsumeStats.Progress(
-                queues.maxOffset(topic, queueId), consumed, Math.max(consumed, pulled.orElse(0)), Math.max(0, last));
-    }
-
-    /** Whether a group has online members and none of them subscribes to the topic. */
-    private boolean isUnsubscribed(String group, String topic) {
-        Set<String> subscribed = directory.subscribed(group);
-        return !subscribed.isEmpty() && !subscribed.contains(topic);
     }
 
     private MessageQueue queue(String topic, int queueId) {

@@ -36,7 +36,7 @@ public final class Resetter {
     }
 
     /**
-     * Resets one queue or all read queues.
+     * Resets one queue, or all read queues and the removed ones that have messages.
      *
      * @param queueId negative for all queues
      * @param offset the target for a single queue; null or -1 to reset by time
@@ -51,8 +51,11 @@ public final class Resetter {
         if (queueId >= 0) {
             targets.put(queueId, target(topic, queueId, offset, millis));
         } else {
-            for (int id = 0; id < topic.readQueues(); id++) {
-                targets.put(id, byTime(topic.name(), id, millis));
+            int stored = queues.queueIdLimit(topic.name());
+            for (int id = 0; id < Math.max(topic.readQueues(), stored); id++) {
+                if (id < topic.readQueues() || queues.maxOffset(topic.name(), id) > 0) {
+                    targets.put(id, byTime(topic.name(), id, millis));
+                }
             }
         }
         if (targets.isEmpty()) {

@@ -10,7 +10,12 @@ public interface RetryGroups {
      */
     Retry of(String group);
 
-    /** Whether a group consumes a topic only by pop, and so does not read its plain retry topic. */
+    /**
+     * Has no effect.
+     *
+     * @deprecated retries reach a group whether it pulls or pops
+     */
+    @Deprecated
     default boolean onlyPops(String group, String topic) {
         return false;
     }

@@ -8,10 +8,11 @@ import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.parking.Parking;
-import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -103,15 +104,9 @@ public final class Retrying {
         return topics.find(request.topic()) == null || topics.find(destination(request, group)) == null;
     }
 
-    /** Where a message that was sent to a retry topic is stored. Pop consumers read another retry topic for each topic. */
+    /** Where a message that was sent to a retry topic is stored. */
     private String destination(SendMessage request, String group) {
-        if (!shouldRetry(request, groups.of(group))) {
-            return Names.DEAD_LETTERS + group;
-        }
-        String origin = MessageProperties.get(request.properties(), MessageProperties.RETRY_TOPIC);
-        return origin != null && groups.onlyPops(group, origin)
-                ? PopReceipt.storedTopic(group, origin, 2)
-                : request.topic();
+        return shouldRetry(request, groups.of(group)) ? request.topic() : Names.DEAD_LETTERS + group;
     }
 
     private static String groupOf(SendMessage request) {
@@ -143,11 +138,11 @@ public final class Retrying {
     public CompletionStage<Reply> sendBack(SendBack request, String host, Executor creating) {
         RetryGroups.Retry retry = groups.of(request.group());
         // The message may have expired since its delivery, and must still get its retries.
-        MessageRecord record = lookup.at(request.physicalOffset(), Scope.INCLUDING_EXPIRED)
-                .orElseThrow(() -> new RequestFailed(
-                        ResponseCode.SYSTEM_ERROR,
-                        "look message by offset failed, " + request.physicalOffset()
-                                + ": no message begins there any more, or it was never one"));
+        MessageRecord record =
+                lookup.at(request.physicalOffset(), Scope.INCLUDING_EXPIRED).orElse(null);
+        if (record == null) {
+            return CompletableFuture.completedFuture(absent(request.physicalOffset()));
+        }
         if (topics.isSystem(record.topic()) && topics.find(record.topic()) == null) {
             // A half message, a pending timer or broker state.
             throw new RequestFailed(
@@ -164,6 +159,18 @@ public final class Retrying {
                         Math.max(0, retry.maxTimes()));
         boolean dead = request.delayLevel() < 0 || retry.queues() <= 0 || retries >= max;
         return sendBack(request, record, retries, dead, host, creating);
+    }
+
+    /** A message of a deleted topic needs no retry. After an error, the consumer would send a copy to its retry topic. */
+    private Reply absent(long physicalOffset) {
+        if (store.recordAt(physicalOffset).filter(lookup::isDeleted).isEmpty()) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR,
+                    "look message by offset failed, " + physicalOffset
+                            + ": no message begins there any more, or it was never one");
+        }
+        return new Reply(
+                ResponseCode.SUCCESS, "no retry: the message's topic was deleted", ExtFields.EMPTY, Command.NO_BODY);
     }
 
     /** Copies a message to its group's dead letter topic, by the same path as a send-back. May wait for the disk. */
@@ -192,8 +199,11 @@ public final class Retrying {
                 .thenCompose(storeIn);
     }
 
-    /** Finds or creates a group's retry or dead letter topic. A quota applies, because a consumer can invent groups. */
-    private TopicConfig findOrCreate(String name, int queues, String host) {
+    /**
+     * Finds or creates a group's retry or dead letter topic. A quota applies, because a consumer can invent groups. Not part of
+     * the public API.
+     */
+    public TopicConfig findOrCreate(String name, int queues, String host) {
         TopicConfig known = topics.find(name);
         if (known != null) {
             return known;
@@ -269,7 +279,7 @@ public final class Retrying {
                 message.bornHost(),
                 message.reconsumeTimes(),
                 0,
-                name.startsWith(Names.DEAD_LETTERS) ? undelayed(message.properties()) : message.properties(),
+                undelayed(message.properties()),
                 message.body());
     }
 

@@ -23,6 +23,11 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.ForgetTopic;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.PurgeTopic;
+import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.lite.LiteQuery;
@@ -177,6 +182,11 @@ public final class BrokerRequests {
             LiteQuery.DISPATCH,
             ListLiteTopics.SPEC,
             ResetLiteOffset.SPEC,
+            GetGroupLag.SPEC,
+            PurgeTopic.SPEC,
+            SkipMessage.SPEC,
+            DropDeadLetters.SPEC,
+            ForgetTopic.SPEC,
             UserRequest.CREATE,
             UserRequest.UPDATE,
             UserRequest.DELETE,

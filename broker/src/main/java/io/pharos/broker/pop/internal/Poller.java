@@ -6,6 +6,7 @@ import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.queue.internal.ReadPacer;
 import io.pharos.broker.queue.internal.ReadPermit;
 import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.route.Names;
 import io.pharos.store.QueueName;
@@ -67,11 +68,12 @@ final class Poller implements LongPoll {
         rotation = new SplittableRandom(context.setup().clock().monotonicNanos()).nextInt(1 << 16);
     }
 
-    /** The group's topic, and the topic of its retries. */
+    /** The group's topic, and the topics of its retries. */
     private List<QueueName> awaited() {
-        return List.of(
-                new QueueName(key.topic(), LongPolls.ANY_QUEUE),
-                new QueueName(Names.RETRY + key.group() + "+" + key.topic(), LongPolls.ANY_QUEUE));
+        return Stream.of(key.topic(), Names.RETRY + key.group(), PopReceipt.storedTopic(key.group(), key.topic(), 2))
+                .distinct()
+                .map(topic -> new QueueName(topic, LongPolls.ANY_QUEUE))
+                .toList();
     }
 
     /** Before the first poll, so that no arrival during a read is missed. */
@@ -254,6 +256,7 @@ final class Poller implements LongPoll {
         }
         List<GroupQueue> all =
                 context.rules().queues(key.group(), key.topic(), poll.request().queueId());
+        context.rules().popping(key.group(), key.topic(), poll.consumer().host());
         long nowNanos = context.setup().clock().monotonicNanos();
         if (poll.notifyOnly() || mustAlign || nowNanos - alignedNanos > ALIGN_PERIOD_NANOS) {
             if (!lane.allows(Lane.DISK)

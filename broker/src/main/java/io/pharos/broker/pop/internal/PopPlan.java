@@ -129,12 +129,14 @@ final class PopPlan {
             if (found == null) {
                 break;
             }
-            if (found.messages() == 0) {
-                // Retention has deleted the message, or it is corrupt.
+            MessageRecord record = found.messages() == 0
+                    ? null
+                    : Records.of(found.buffers().get(0)).get(0);
+            if (record == null || record.queueOffset() != lease.offset()) {
+                // The message has expired or was dropped, or it is corrupt.
                 submit(queue, offer, new PopChange.Ack(key, List.of(lease.offset()), lease.popTime()), true);
                 continue;
             }
-            MessageRecord record = Records.of(found.buffers().get(0)).get(0);
             boolean wasBlocked =
                     isOrderedRetry && lease.offset() > offer.due().get(0).offset();
             int retries = offer.repeated() || wasBlocked ? Math.max(0, lease.attempts() - 1) : lease.attempts();

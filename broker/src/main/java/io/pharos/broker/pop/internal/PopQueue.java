@@ -5,9 +5,11 @@ import io.pharos.broker.state.internal.Encoder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,6 +207,13 @@ final class PopQueue {
                 .filter(lease -> lease.visibleAt() > visibleAfterMillis)
                 .mapToLong(Lease::offset)
                 .findFirst();
+    }
+
+    /** The leased offsets from one to before another. */
+    synchronized Map<Long, List<Long>> leasedByPopTime(long from, long to) {
+        return leases.stream()
+                .filter(lease -> lease.offset() >= from && lease.offset() < to)
+                .collect(Collectors.groupingBy(Lease::popTime, Collectors.mapping(Lease::offset, Collectors.toList())));
     }
 
     synchronized int leaseCount() {

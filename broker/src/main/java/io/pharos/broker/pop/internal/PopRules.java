@@ -24,6 +24,9 @@ public interface PopRules {
         return true;
     }
 
+    /** See {@link PopListener#popping}. */
+    default void popping(String group, String topic, String host) {}
+
     /** How often a message is delivered again before it becomes a dead letter. */
     int maxRetries(String group);
 

@@ -361,6 +361,37 @@ public final class PopService implements MasterService {
         return quota.used();
     }
 
+    /** Whether a pop of a group is being served, or waits. */
+    public boolean hasPops(String group, String topic) {
+        Poller poller = findPoller(group, topic);
+        return poller != null && quota.usedBy(poller) > 0;
+    }
+
+    /** Whether a consumer of a group holds a message whose invisible time has not ended. */
+    public boolean holdsMessages(String group, String topic) {
+        long nowMillis = context.setup().clock.wallMillis();
+        return context.state().of(new GroupTopic(group, topic)).values().stream()
+                .anyMatch(queue -> queue.lowestLease(nowMillis).isPresent());
+    }
+
+    /** Acknowledges, for an operator, the unacknowledged messages from an offset to before another, whoever holds them. */
+    public CompletableFuture<Void> finish(GroupQueue key, long from, long to) {
+        PopQueue queue = context.state().find(key);
+        Map<Long, List<Long>> byPopTime = queue == null ? Map.of() : queue.leasedByPopTime(from, to);
+        if (byPopTime.isEmpty()) {
+            publishOffsets();
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<?>[] applied = byPopTime.entrySet().stream()
+                .map(delivery -> context.log().add(new PopChange.Ack(key, delivery.getValue(), delivery.getKey())))
+                .toArray(CompletableFuture<?>[]::new);
+        context.log().flush();
+        // A message that was delivered again meanwhile has another lease.
+        return CompletableFuture.allOf(applied)
+                .thenCompose(done -> finish(key, from, to))
+                .thenRun(() -> offsetsReset(key.group(), key.topic()));
+    }
+
     /** Unacknowledged messages of all groups. */
     public long unacknowledged() {
         return context.state().leaseCount();

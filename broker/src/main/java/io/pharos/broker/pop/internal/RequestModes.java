@@ -38,7 +38,7 @@ public final class RequestModes implements EncodedComponent {
     }
 
     @Nullable
-    SetRequestMode find(String group, String topic) {
+    public SetRequestMode find(String group, String topic) {
         return modes.get(new GroupTopic(group, topic));
     }
 

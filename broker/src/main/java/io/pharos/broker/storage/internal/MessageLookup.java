@@ -74,8 +74,14 @@ public final class MessageLookup {
 
     private boolean isVisible(MessageRecord record, Scope scope) {
         return !StateTopic.holds(record)
-                && record.physicalOffset() >= store.begun(topicOf(record))
+                && !isDeleted(record)
                 && (scope == Scope.INCLUDING_EXPIRED || !isExpired(record));
+    }
+
+    /** Whether a record belongs to a deleted topic, as one of its messages or as a retry of one. */
+    public boolean isDeleted(MessageRecord record) {
+        String topic = topicOf(record);
+        return record.physicalOffset() < store.begun(topic) || RetryOrigin.isDeleted(store, topic, record);
     }
 
     /** Whether its topic's retention has expired a record. It stays in the commit log until its segment is deleted. */

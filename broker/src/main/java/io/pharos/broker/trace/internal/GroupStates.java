@@ -8,6 +8,7 @@ import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.pop.internal.PopStatus;
+import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.extension.TraceEvent.Kind;
 import io.pharos.protocol.frame.Quoted;
@@ -84,6 +85,14 @@ record GroupStates(Tracer.Sources sources) {
         return position.kind == Kind.CONSUMED
                 ? passed(group, record, subscribers, position)
                 : notPassed(group, record, subscribers, position);
+    }
+
+    State ofDeadLetter(MessageRecord letter) {
+        boolean isGone = sources.dropped().contains(letter)
+                || new MessageLookup(sources.storage().store()).isExpired(letter);
+        return new State(
+                Kind.DEAD,
+                isGone ? "its dead letter was dropped or has expired" : "'pharos dlq resend' delivers it again");
     }
 
     /** An offset alone does not say who has read a message, or whether a reset or the group's start has skipped it. */
@@ -214,6 +223,10 @@ record GroupStates(Tracer.Sources sources) {
                 && isOnline
                 && offset < offsets.findPulled(group, topic, queueId).orElse(0)) {
             return new State(Kind.HELD, "a consumer has pulled it, and has not committed its offset yet");
+        }
+        if (sources.lag().hasLeft(group, topic)) {
+            return new State(
+                    Kind.UNKNOWN, "the group has left " + topic + " before it: no online member subscribes to it");
         }
         if (committed < 0) {
             return topic.startsWith(Names.RETRY)

@@ -243,7 +243,7 @@ final class Timeline {
     private GroupStates.State addCopy(String group, MessageRecord copy, boolean isRelease) {
         if (copy.topic().startsWith(Names.DEAD_LETTERS)) {
             add(Kind.DEAD, copy.storeMillis(), group, "moved to " + copy.topic());
-            return new GroupStates.State(Kind.DEAD, "'pharos dlq resend' delivers it again");
+            return states.ofDeadLetter(copy);
         }
         if (copy.topic().equals(DelayLevels.TOPIC)) {
             add(Kind.RETRIED, copy.storeMillis(), group, "sent back for retry " + copy.reconsumeTimes());

@@ -6,7 +6,9 @@ import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.lite.internal.LiteProgress;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.pop.internal.PopService;
+import io.pharos.broker.retry.internal.DroppedLetters;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.topic.Topics;
@@ -46,6 +48,8 @@ public final class Tracer {
             Clients clients,
             PopService pops,
             LiteProgress lite,
+            GroupLag lag,
+            DroppedLetters dropped,
             SqlFilters filters,
             Clock clock) {}
 

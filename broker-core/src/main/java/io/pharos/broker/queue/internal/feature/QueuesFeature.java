@@ -5,18 +5,17 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
-import io.pharos.broker.queue.internal.LocalQueues;
 import io.pharos.broker.queue.internal.LongPolls;
-import io.pharos.store.MessageStore;
+import io.pharos.broker.queue.internal.QueueSource;
 
 /** The source from which pull and pop read, and the registry in which they wait. */
 public final class QueuesFeature implements Feature {
     private final Scheduler timer;
     private final LongPolls polls;
 
-    public QueuesFeature(FeatureContext context, MessageStore store) {
+    public QueuesFeature(FeatureContext context, QueueSource source) {
         timer = context.timer();
-        polls = new LongPolls(new LocalQueues(store), context.memory(), context.clock());
+        polls = new LongPolls(source, context.memory(), context.clock());
     }
 
     @Override

@@ -103,7 +103,6 @@ public final class ClientsFeature implements Feature {
 
     @Override
     public void contribute(Contributions broker) {
-        broker.extensionPoint(rules.popHistory());
         broker.extensionPoint(stuck.exemption());
         broker.state(lockOwners);
         if (config.get(ReplicationKeys.CONTROLLER_MODE)) {

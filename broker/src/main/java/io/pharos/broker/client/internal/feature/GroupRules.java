@@ -5,7 +5,6 @@ import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.client.QueueLocks;
-import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.pull.PullGroups;
 import io.pharos.broker.send.RetryGroups;
@@ -39,7 +38,6 @@ public final class GroupRules implements PullGroups, RetryGroups {
     private final QueueLocks locks;
     private final Executor creating;
     private final LogLimiter logLimiter;
-    private final ExtensionPoint<PopHistory> popHistory = new ExtensionPoint<>(PopHistory.class);
 
     /** The groups whose creation is pending. Many pulls may use a group before it exists. */
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
@@ -64,26 +62,6 @@ public final class GroupRules implements PullGroups, RetryGroups {
         this.locks = locks;
         this.creating = creating;
         this.logLimiter = logLimiter;
-    }
-
-    /** Knows how groups have consumed. */
-    @FunctionalInterface
-    public interface PopHistory {
-        /** Whether a group's latest progress in a topic was made by pop. */
-        boolean poppedLast(String group, String topic);
-    }
-
-    ExtensionPoint<PopHistory> popHistory() {
-        return popHistory;
-    }
-
-    @Override
-    public boolean onlyPops(String group, String topic) {
-        ConsumerGroup online = clients.group(group);
-        return popHistory.all().stream().anyMatch(history -> history.poppedLast(group, topic))
-                && (online == null
-                        || online.members().stream()
-                                .noneMatch(member -> member.membership().isPushed()));
     }
 
     /** Whether a group exists, or is being created after its first use. */

@@ -5,14 +5,17 @@ import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
 import static io.pharos.broker.request.internal.RequestDescriptor.server;
 
+import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.group.Groups;
 import io.pharos.broker.handler.GroupProgressHandlers;
 import io.pharos.broker.handler.OffsetHandlers;
 import io.pharos.broker.handler.QueueHandlers;
@@ -21,10 +24,13 @@ import io.pharos.broker.offset.Queues;
 import io.pharos.broker.offset.Reports;
 import io.pharos.broker.offset.Resetter;
 import io.pharos.broker.offset.internal.ConfirmedCommits;
+import io.pharos.broker.offset.internal.GroupLag;
+import io.pharos.broker.offset.internal.LagFacts;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.pull.Pulling;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.retry.internal.DroppedLetters;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.protocol.broker.CloneGroupOffset;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
@@ -41,26 +47,26 @@ import io.pharos.protocol.broker.QueryCorrectionOffset;
 import io.pharos.protocol.broker.QueryTopicsByConsumer;
 import io.pharos.protocol.broker.SearchOffsetByTimestamp;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
-import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** The requests about consumer offsets, the ends of queues and lag. */
 public final class ProgressFeature implements Feature {
-    /**
-     * By then, Apache RocketMQ's 4.9 consumers have released a queue whose offset was reset. They would take it again only
-     * at their next rebalance, up to 20 s later. Source: {@code DefaultMQPushConsumerImpl}.
-     */
-    private static final Duration RELEASED_AFTER = Duration.ofMillis(10_500);
-
     private final BrokerConfig config;
     private final Offsets offsets;
     private final Queues queues;
     private final ClientsFeature clients;
-    private final Pulling pulling;
+    private final ResetNotices notices;
+    private final OffsetsFeature offsetsFeature;
+    private final Clock clock;
+    private final ExtensionPoint<LagFacts.Pops> pops = new ExtensionPoint<>(LagFacts.Pops.class);
     private final Reports reports;
     private final Scheduler timer;
     private final Executor background;
@@ -71,7 +77,11 @@ public final class ProgressFeature implements Feature {
             OffsetsFeature offsets,
             ClientsFeature clients,
             Pulling pulling,
-            Statistics statistics) {
+            Statistics statistics,
+            Groups groups,
+            DroppedLetters dropped) {
+        clock = context.clock();
+        offsetsFeature = offsets;
         config = context.config().get();
         timer = context.timer();
         background = context.backgroundExecutor();
@@ -79,8 +89,20 @@ public final class ProgressFeature implements Feature {
         this.offsets = offsets.table();
         queues = offsets.queues();
         this.clients = clients;
-        this.pulling = pulling;
-        reports = new Reports(this.offsets, queues, clients.names(), statistics, config.identity(), context.clock());
+        notices = new ResetNotices(
+                pulling,
+                clients.registry(),
+                this.offsets,
+                timer,
+                config.identity().name());
+        reports = new Reports(
+                this.offsets,
+                queues,
+                clients.names(),
+                statistics,
+                config.identity(),
+                clock,
+                new BrokerLagFacts(clients.registry(), groups, dropped, pops));
     }
 
     @Override
@@ -127,12 +149,35 @@ public final class ProgressFeature implements Feature {
                                 Resource.group(request.srcGroup()),
                                 Resource.group(request.destGroup()),
                                 Resource.topic(request.topic()))));
-        Resetter resetter = new Resetter(offsets, queues, (group, topic, queueIds) -> {
-            pulling.reset(group, topic, queueIds);
-            Scheduler.Cancellation unused =
-                    timer.schedule(RELEASED_AFTER, () -> clients.registry().rouse(group));
-        });
+        Resetter resetter = new Resetter(offsets, queues, notices);
         new GroupProgressHandlers(offsets, resetter, reports, clients.names(), config.identity()).enter(table, admin);
+        showLag(broker);
+    }
+
+    private void showLag(Contributions broker) {
+        broker.extensionPoint(pops);
+        broker.metrics(metrics -> offsetsFeature.showLag(metrics, lag(), clock));
+        broker.requests(query(GetGroupLag.SPEC).onGroupAndNamedTopic(GetGroupLag::group, GetGroupLag::topic))
+                .on(
+                        broker.pool(Pool.ADMIN),
+                        GetGroupLag.SPEC,
+                        Handler.answering((request, exchange) -> lagOf(request)));
+    }
+
+    private Reply lagOf(GetGroupLag request) {
+        String topic = request.topic();
+        Set<String> topics = topic == null ? lag().topicsOf(request.group()) : Set.of(topic);
+        return Reply.ok(GetGroupLag.encode(topics.stream()
+                .flatMap(name -> lag().of(request.group(), name).stream())
+                .toList()));
+    }
+
+    public GroupLag lag() {
+        return reports.lag();
+    }
+
+    ResetNotices notices() {
+        return notices;
     }
 
     private static List<Resource> resources(GetConsumeStats request) {

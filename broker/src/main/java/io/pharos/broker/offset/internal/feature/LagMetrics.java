@@ -4,9 +4,11 @@ import io.pharos.base.Clock;
 import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
-import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.Queues;
+import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetGroupLag.Queue;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,7 +27,7 @@ record LagMetrics(
         BrokerMetrics metrics,
         Topics topics,
         Groups groups,
-        Offsets offsets,
+        GroupLag lag,
         Queues storeQueues,
         LongSupplier oldestLocalMillis,
         Clock clock) {
@@ -40,42 +42,39 @@ record LagMetrics(
     /** Downloads from the second tier that a gauge starts for later scrapes. It waits for none. */
     private static final int MAX_DOWNLOADS = 16;
 
-    /** A group's offsets in one queue: {@code committed <= pulled <= end}. Pop consumers may have acknowledged messages in between. */
-    private record Position(String topic, int queueId, long committed, long pulled, long end, long acknowledged) {}
-
     void register() {
         gauge(
                 "lag_messages",
                 "Messages that a group has not consumed yet.",
                 false,
-                queues -> queues.mapToLong(at -> Math.max(0, at.end - at.committed - at.acknowledged))
-                        .sum());
+                queues -> queues.mapToLong(Queue::unconsumed).sum());
         gauge(
                 "ready_messages",
                 "Messages that a group has not pulled yet.",
                 true,
-                queues -> queues.mapToLong(at -> at.end - at.pulled).sum());
+                queues ->
+                        queues.mapToLong(at -> at.unconsumed() - at.inFlight()).sum());
         gauge(
                 "inflight_messages",
                 "Messages that a group has pulled but not committed.",
                 true,
-                queues -> queues.mapToLong(at -> Math.max(0, at.pulled - at.committed - at.acknowledged))
-                        .sum());
+                queues -> queues.mapToLong(Queue::inFlight).sum());
         gauge(
                 "lag_latency_milliseconds",
                 "Age of the oldest message that a group has not consumed.",
                 true,
-                queues -> queues.mapToLong(at -> ageMillis(at, at.committed))
-                        .max()
-                        .orElse(0));
+                queues ->
+                        queues.mapToLong(at -> ageMillis(at, at.first())).max().orElse(0));
         gauge(
                 "queueing_latency_milliseconds",
                 "Age of the oldest message that a group has not pulled.",
                 true,
-                queues -> queues.mapToLong(at -> ageMillis(at, at.pulled)).max().orElse(0));
+                queues -> queues.mapToLong(at -> ageMillis(at, at.max() - at.unconsumed() + at.inFlight()))
+                        .max()
+                        .orElse(0));
     }
 
-    private void gauge(String name, String help, boolean isDetail, ToLongFunction<Stream<Position>> measure) {
+    private void gauge(String name, String help, boolean isDetail, ToLongFunction<Stream<Queue>> measure) {
         metrics.gauges(
                 "rocketmq_consumer_" + name,
                 help,
@@ -84,7 +83,7 @@ record LagMetrics(
                     long began = clock.monotonicNanos();
                     int series = 0;
                     for (String group : groups.all().keySet()) {
-                        for (String topic : offsets.topicsOf(group)) {
+                        for (String topic : lag.topicsOf(group)) {
                             if (isDetail
                                     && (clock.monotonicNanos() - began > DETAIL_NANOS
                                             || ++series > MAX_DETAIL_SERIES)) {
@@ -107,10 +106,10 @@ record LagMetrics(
     }
 
     /** Empty if a queue is unreadable, which must not fail the whole scrape. */
-    private OptionalLong measure(String group, TopicConfig topic, ToLongFunction<Stream<Position>> measure) {
+    private OptionalLong measure(String group, TopicConfig topic, ToLongFunction<Stream<Queue>> measure) {
         try {
-            return OptionalLong.of(measure.applyAsLong(IntStream.range(0, topic.readQueues())
-                    .mapToObj(queueId -> position(group, topic.name(), queueId))));
+            return OptionalLong.of(measure.applyAsLong(
+                    lag.of(group, topic.name()).stream().filter(at -> at.state() == GetGroupLag.State.OWED)));
         } catch (UncheckedIOException unreadable) {
             return OptionalLong.empty();
         }
@@ -121,22 +120,9 @@ record LagMetrics(
                 .noneMatch(queueId -> storeQueues.isUnopened(topic.name(), queueId));
     }
 
-    private Position position(String group, String topic, int queueId) {
-        long committed = Math.max(offsets.find(group, topic, queueId).orElse(0), storeQueues.minOffset(topic, queueId));
-        long pulled =
-                Math.max(committed, offsets.findPulled(group, topic, queueId).orElse(0));
-        long end = storeQueues.maxOffset(topic, queueId);
-        return new Position(
-                topic,
-                queueId,
-                Math.min(committed, end),
-                Math.min(pulled, end),
-                end,
-                offsets.finishedAfter(group, topic, queueId, committed));
-    }
-
-    private long ageMillis(Position at, long offset) {
-        long stored = offset < at.end ? storeQueues.storeTime(at.topic, at.queueId, offset) : 0;
+    private long ageMillis(Queue at, long offset) {
+        long stored =
+                offset < at.max() && at.unconsumed() > 0 ? storeQueues.storeTime(at.topic(), at.queueId(), offset) : 0;
         // A message in the second tier is at least as old as the local log.
         stored = stored < 0 ? oldestLocalMillis.getAsLong() : stored;
         return stored > 0 ? Math.max(0, clock.wallMillis() - stored) : 0;

@@ -15,6 +15,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.Queues;
+import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
@@ -38,7 +39,6 @@ public final class OffsetsFeature implements Feature {
     private final Topics topics;
     private final Groups groups;
     private final Scheduler background;
-    private final Clock clock;
     private final StoreQueues queues;
     private final Offsets offsets;
     private Scheduler.@Nullable Cancellation maintenance;
@@ -48,7 +48,6 @@ public final class OffsetsFeature implements Feature {
             throws IOException {
         config = context.config();
         background = context.background();
-        clock = context.clock();
         this.storage = storage;
         this.topics = topics;
         this.groups = groups;
@@ -57,7 +56,7 @@ public final class OffsetsFeature implements Feature {
                 config.get().configFolder().resolve("consumerOffset.json"),
                 FileOps.system(),
                 queues,
-                clock,
+                context.clock(),
                 context.memory().heapBytes() / HEAP_PER_OFFSET,
                 context.memory().open("offsets", MemoryBudget.Kind.STORED, RETAINED_PER_OFFSET),
                 storage.state());
@@ -70,7 +69,6 @@ public final class OffsetsFeature implements Feature {
         broker.masterService(offsets.replicated());
         broker.extend(ReplayedDeletions.class, offsets.replicated()::forgetTopic);
         broker.onConfigure(next -> rescheduleMaintenance(next, false));
-        broker.metrics(metrics -> showLag(metrics, clock));
         broker.onStart(() -> {
             rescheduleMaintenance(config.get(), true);
             background.every(APPEND_PERIOD, offsets::note);
@@ -85,8 +83,8 @@ public final class OffsetsFeature implements Feature {
     }
 
     /** Registers the metrics of consumer lag, whose time limits use a clock. */
-    public void showLag(BrokerMetrics metrics, Clock limits) {
-        new LagMetrics(metrics, topics, groups, offsets, queues, storage.store()::earliestTime, limits).register();
+    public void showLag(BrokerMetrics metrics, GroupLag lag, Clock limits) {
+        new LagMetrics(metrics, topics, groups, lag, queues, storage.store()::earliestTime, limits).register();
     }
 
     private synchronized void rescheduleMaintenance(BrokerConfig next, boolean starting) {

@@ -62,6 +62,11 @@ public final class StoreQueues implements Queues, QueueEnds {
     }
 
     @Override
+    public int queueIdLimit(String topic) {
+        return store.queueIdLimit(topic);
+    }
+
+    @Override
     public long offsetByTime(String topic, int queueId, long millis, boolean lower) {
         return read(from -> from.offsetByTime(topic, queueId, millis, lower));
     }

@@ -7,7 +7,6 @@ import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.broker.client.internal.PullExemption;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
-import io.pharos.broker.client.internal.feature.GroupRules;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
@@ -20,11 +19,13 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.internal.LagFacts;
 import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.pop.internal.AssignmentHandlers;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.pop.internal.LiteReceipts;
 import io.pharos.broker.pop.internal.PopHandlers;
+import io.pharos.broker.pop.internal.PopListener;
 import io.pharos.broker.pop.internal.PopRules;
 import io.pharos.broker.pop.internal.PopService;
 import io.pharos.broker.pop.internal.RequestModes;
@@ -72,7 +73,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Pop consumption, and the request modes and assignments that lead to it. */
-public final class PopFeature implements Feature, PopRules, PopProgress {
+public final class PopFeature implements Feature, PopRules, PopProgress, LagFacts.Pops {
     /** A lease takes 28 to 42 bytes. One group may hold half of all: a million on the default heap. */
     private static final int HEAP_PER_LEASE = 120;
 
@@ -94,6 +95,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
     private final RequestModes modes;
     private final PopHandlers handlers;
     private final ExtensionPoint<LiteReceipts> lite = new ExtensionPoint<>(LiteReceipts.class);
+    private final ExtensionPoint<PopListener> listeners = new ExtensionPoint<>(PopListener.class);
 
     /**
      * The threads that it runs on.
@@ -159,7 +161,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
 
         // A group may move between pull and pop, so the earlier features ask pop about it.
         broker.extend(PopProgress.class, this);
-        broker.extend(GroupRules.PopHistory.class, service::poppedLast);
+        broker.extend(LagFacts.Pops.class, this);
         broker.extend(PullExemption.class, service::isPopping);
         broker.extend(
                 RetryCounter.class,
@@ -167,6 +169,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                         service.retries(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset()));
         broker.extend(Expirer.Leases.class, service::lowestLeases);
         broker.extensionPoint(lite);
+        broker.extensionPoint(listeners);
 
         broker.metrics(metrics -> {
             metrics.server()
@@ -300,14 +303,45 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                 queues.add(new GroupQueue(group, topic, id));
             }
         }
-        // Resent dead letters, and retries that Apache RocketMQ left in a store that was taken over.
+        retryTopics(group, topic).forEach(retries -> queues.add(new GroupQueue(group, retries, 0)));
+        return queues;
+    }
+
+    /** The retry topics that pops of a topic read: the broker's own, and one that Apache RocketMQ left in the store. */
+    public List<String> retryTopics(String group, String topic) {
+        List<String> found = new ArrayList<>();
         for (int flag = 1; flag <= 2; flag++) {
             String retries = PopReceipt.storedTopic(group, topic, flag);
             if (topics.find(retries) != null && (flag == 2 || ownsLegacyRetries(group, retries))) {
-                queues.add(new GroupQueue(group, retries, 0));
+                found.add(retries);
             }
         }
-        return queues;
+        return found;
+    }
+
+    @Override
+    public void popping(String group, String topic, String host) {
+        for (PopListener listener : listeners.all()) {
+            listener.popping(group, topic, host);
+        }
+    }
+
+    @Override
+    public boolean hasPopped(String group, String topic) {
+        return service.isPopping(group, topic);
+    }
+
+    @Override
+    public boolean isPopping(String group, String topic) {
+        return service.hasPops(group, topic) || service.holdsMessages(group, topic);
+    }
+
+    /** Whether Apache RocketMQ's push consumers of a group are told to pop from a topic. */
+    public boolean assignsPop(String group, String topic) {
+        SetRequestMode mode = modes.find(group, topic);
+        return mode == null
+                ? config.get().get(BrokerKeys.DEFAULT_MESSAGE_REQUEST_MODE).equals("POP")
+                : mode.pop();
     }
 
     /**

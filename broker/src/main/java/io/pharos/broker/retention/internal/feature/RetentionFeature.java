@@ -13,6 +13,7 @@ import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.retention.internal.ClockCheck;
 import io.pharos.broker.retention.internal.Expirer;
+import io.pharos.broker.retention.internal.Purger;
 import io.pharos.broker.retention.internal.RetentionChanges;
 import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.broker.retention.internal.RetentionTable;
@@ -121,6 +122,10 @@ public final class RetentionFeature implements Feature {
                             .collect(Collectors.joining(",")));
         }
         var unused = thread.every(PERIOD, expirer::run);
+    }
+
+    public Purger purger() {
+        return new Purger(topics, table, storage.store(), storage.state().changesOf(table), memory);
     }
 
     public RetentionPolicy policy() {

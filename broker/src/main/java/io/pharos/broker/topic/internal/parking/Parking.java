@@ -2,6 +2,7 @@ package io.pharos.broker.topic.internal.parking;
 
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
+import io.pharos.broker.storage.internal.RetryOrigin;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.message.DelayLevels;
@@ -59,7 +60,8 @@ public record Parking(MessageStore store, Topics topics) {
     /** Whether the topic that a record was sent to is gone. A new topic of the same name does not count. */
     public boolean isDeleted(String topic, MessageRecord parked) {
         return (topics.find(topic) == null && !topic.startsWith(Names.RETRY))
-                || parked.physicalOffset() < store.begun(topic);
+                || parked.physicalOffset() < store.begun(topic)
+                || RetryOrigin.isDeleted(store, topic, parked);
     }
 
     /** How many queues of a topic accept a message that is due, and was not deleted with it; 0 if the topic is gone. May block. */

@@ -1,0 +1,35 @@
+package io.pharos.broker.handler.internal.feature;
+
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.ConsumerGroup;
+import io.pharos.broker.feature.internal.ExtensionPoint;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.offset.internal.LagFacts;
+import io.pharos.broker.retry.internal.DroppedLetters;
+import io.pharos.protocol.broker.LiteGroup;
+import java.util.Set;
+
+/** The facts about lag that a broker's other features know. */
+record BrokerLagFacts(Clients clients, Groups groups, DroppedLetters dropped, ExtensionPoint<LagFacts.Pops> popFeature)
+        implements LagFacts {
+    @Override
+    public Pops pops() {
+        return popFeature.orElse(Pops.NONE);
+    }
+
+    @Override
+    public Set<String> sharedTopics(String group) {
+        ConsumerGroup online = clients.group(group);
+        return online == null
+                        || LiteGroup.of(groups.find(group)) != null
+                        || online.members().stream()
+                                .anyMatch(member -> member.membership().isBroadcasting())
+                ? Set.of()
+                : online.subscriptions().keySet();
+    }
+
+    @Override
+    public long droppedFrom(String topic, int queueId, long offset) {
+        return dropped.countFrom(topic, queueId, offset);
+    }
+}

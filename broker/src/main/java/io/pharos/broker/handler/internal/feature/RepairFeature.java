@@ -1,0 +1,162 @@
+package io.pharos.broker.handler.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+
+import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.retention.internal.Purger;
+import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.ForgetTopic;
+import io.pharos.protocol.internal.group.PurgeTopic;
+import io.pharos.protocol.internal.group.SkipMessage;
+import io.pharos.protocol.route.Names;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Handler;
+import io.pharos.server.access.Audit;
+import io.pharos.server.access.Who;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** The requests by which operators purge a topic, skip a blocking message, and make a group forget a topic. */
+public record RepairFeature(
+        MessageStore store,
+        Offsets offsets,
+        Groups groups,
+        Purger purger,
+        ClientsFeature clients,
+        ProgressFeature progress,
+        PopFeature pops)
+        implements Feature {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Override
+    public void contribute(Contributions broker) {
+        Executor admin = broker.pool(Pool.ADMIN);
+        broker.requests(
+                        operator(PurgeTopic.SPEC, Action.DELETE).onTopic(PurgeTopic::topic),
+                        operator(SkipMessage.SPEC, Action.UPDATE)
+                                .on(SkipMessage::group, SkipMessage::topic)
+                                // The dead letter lets the group read the message.
+                                .topicsNeed(Action.SUB),
+                        operator(ForgetTopic.SPEC, Action.UPDATE).on(ForgetTopic::group, ForgetTopic::topic))
+                .on(admin, PurgeTopic.SPEC, Handler.answering(this::purge))
+                .on(admin, SkipMessage.SPEC, Handler.answering(this::skip))
+                .on(admin, ForgetTopic.SPEC, Handler.answering(this::forget));
+    }
+
+    private Reply purge(PurgeTopic request, Exchange exchange) {
+        List<PurgeTopic.Cut> cuts;
+        try {
+            cuts = purger.purge(request);
+        } catch (IOException failure) {
+            throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "topic not purged: " + failure.getMessage());
+        }
+        if (!request.dryRun()) {
+            Audit.changed(
+                    "topic purged",
+                    request.topic(),
+                    Who.of(exchange),
+                    cuts.stream().map(PurgeTopic.Cut::from).toList().toString(),
+                    cuts.stream().map(PurgeTopic.Cut::to).toList().toString());
+            // A purged message is not delivered again, so it must not count as lag, or block an ordered pop.
+            for (String group : offsets.groupsOf(request.topic())) {
+                await(CompletableFuture.allOf(IntStream.range(0, cuts.size())
+                        .mapToObj(queueId -> pops.service()
+                                .finish(
+                                        new GroupQueue(group, request.topic(), queueId),
+                                        0,
+                                        cuts.get(queueId).to()))
+                        .toArray(CompletableFuture<?>[]::new)));
+            }
+        }
+        return Reply.ok(PurgeTopic.encode(cuts));
+    }
+
+    private Reply skip(SkipMessage request, Exchange exchange) {
+        SkipMessage.Skipped skipped;
+        try {
+            pops.service().publishOffsets();
+            skipped = new MessageSkips(store, offsets, clients, progress, pops)
+                    .skip(request, exchange.connection().host());
+        } catch (IOException failure) {
+            throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "nothing skipped: " + failure.getMessage());
+        }
+        if (!request.dryRun()) {
+            Audit.changed(
+                    "message skipped",
+                    request.group() + " of topic " + request.topic(),
+                    Who.of(exchange),
+                    "queue " + request.queueId() + " offset " + skipped.offset(),
+                    "dead letter " + skipped.id());
+        }
+        return Reply.ok(skipped.toExt());
+    }
+
+    private Reply forget(ForgetTopic request, Exchange exchange) {
+        String group = request.group();
+        String topic = request.topic();
+        if (topic.startsWith(Names.RETRY)) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "a group cannot forget its retries; run 'pharos topic purge " + Quoted.bounded(topic) + "'");
+        }
+        if (LiteGroup.of(groups.find(group)) != null) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "the lite group " + Quoted.bounded(group) + " is bound to its topic; delete the group instead");
+        }
+        if (clients.names().subscribed(group).contains(topic) || pops.isPopping(group, topic)) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group " + Quoted.bounded(group) + " still consumes topic " + Quoted.bounded(topic)
+                            + "; stop those consumers, and wait until their popped messages are visible again");
+        }
+        if (!request.dryRun()) {
+            SortedMap<Integer, Long> before = offsets.of(group, topic);
+            for (String retries : pops.retryTopics(group, topic)) {
+                Reply unused = purge(new PurgeTopic(retries, PurgeTopic.ALL, false, List.of()), exchange);
+                offsets.forget(group, retries);
+            }
+            offsets.forget(group, topic);
+            Audit.changed(
+                    "topic forgotten", group + " of topic " + topic, Who.of(exchange), before.toString(), "no offsets");
+        }
+        return Reply.OK;
+    }
+
+    /** Waits for a change. Throws {@link RequestFailed} unless it is confirmed. */
+    static void await(CompletionStage<?> change) {
+        try {
+            change.toCompletableFuture()
+                    .copy()
+                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        } catch (CompletionException failure) {
+            throw failure.getCause() instanceof RequestFailed refusal
+                    ? refusal
+                    : new RequestFailed(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "change not confirmed; it may still take effect: " + failure.getCause());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.pharos.broker.handler.internal.feature;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.ConsumerGroup;
+import io.pharos.broker.client.Member;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.Resetter;
+import io.pharos.broker.pull.Pulling;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.ResetClientOffsets;
+import io.pharos.protocol.broker.ResetOffsets;
+import io.pharos.protocol.frame.Language;
+import java.time.Duration;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Makes running consumers follow an offset reset. Thread-safe. */
+record ResetNotices(Pulling pulling, Clients clients, Offsets offsets, Scheduler timer, String broker)
+        implements Resetter.Listener {
+    /**
+     * By then, Apache RocketMQ's 4.9 consumers have released a queue whose offset was reset. They would take it again only
+     * at their next rebalance, up to 20 s later. Source: {@code DefaultMQPushConsumerImpl}.
+     */
+    private static final Duration RELEASED_AFTER = Duration.ofMillis(10_500);
+
+    /** By then, every consumer that still pulls has followed. */
+    private static final Duration FOLLOWED_AFTER = Duration.ofSeconds(15);
+
+    @Override
+    public void reset(String group, String topic, Set<Integer> queueIds) {
+        reset(group, topic, queueIds, FOLLOWED_AFTER);
+    }
+
+    /** Ends the waiting pulls. A consumer that has not followed after a delay gets a request. */
+    void reset(String group, String topic, Set<Integer> queueIds, Duration delay) {
+        pulling.reset(group, topic, queueIds);
+        rebalanceLater(group);
+        Scheduler.Cancellation unused = timer.schedule(delay, () -> notifyBlocked(group, topic, queueIds));
+    }
+
+    private void rebalanceLater(String group) {
+        Scheduler.Cancellation unused = timer.schedule(RELEASED_AFTER, () -> clients.rouse(group));
+    }
+
+    /** A push consumer whose buffer is full does not pull, so no response can tell it of the reset. */
+    private void notifyBlocked(String group, String topic, Set<Integer> queueIds) {
+        SortedMap<MessageQueue, Long> pending = new TreeMap<>();
+        queueIds.forEach(queueId -> offsets.findReset(group, topic, queueId)
+                .ifPresent(target -> pending.put(new MessageQueue(topic, broker, queueId), target)));
+        ConsumerGroup online = clients.group(group);
+        if (online == null || pending.isEmpty()) {
+            return;
+        }
+        for (Member member : online.members()) {
+            // Other languages expect other forms of the body.
+            if (member.membership().isPushed()
+                    && !member.membership().isBroadcasting()
+                    && member.language() == Language.JAVA
+                    && member.subscriptions().containsKey(topic)) {
+                CompletableFuture<Void> unused =
+                        member.connection().notify(new ResetClientOffsets(topic, group, new ResetOffsets(pending)));
+            }
+        }
+        rebalanceLater(group);
+    }
+}

@@ -1,0 +1,37 @@
+package io.pharos.broker.offset.internal;
+
+import java.util.Set;
+
+/** What lag depends on besides offsets, queues and subscriptions. Thread-safe; never blocks. */
+public interface LagFacts {
+    LagFacts NONE = new LagFacts() {};
+
+    /** How groups pop. A consumer that pops need not be a member of its group. */
+    interface Pops {
+        Pops NONE = new Pops() {};
+
+        /** Whether a group has popped from a topic. */
+        default boolean hasPopped(String group, String topic) {
+            return false;
+        }
+
+        /** Whether a consumer of a group waits for messages of a topic, or holds some. */
+        default boolean isPopping(String group, String topic) {
+            return false;
+        }
+    }
+
+    default Pops pops() {
+        return Pops.NONE;
+    }
+
+    /** The topics that a group's online members read at the group's offsets, which broadcasting and lite consumers do not. */
+    default Set<String> sharedTopics(String group) {
+        return Set.of();
+    }
+
+    /** The number of dropped dead letters at or after an offset. */
+    default long droppedFrom(String topic, int queueId, long offset) {
+        return 0;
+    }
+}

@@ -1,0 +1,55 @@
+package io.pharos.protocol.internal.group;
+
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.FieldReader;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.route.Names;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * DROP_DEAD_LETTERS (31253): hides messages of a group's dead letter topic from all consumers. An extension. Idempotent.
+ *
+ * <p>Responses: 0; 14 while a replica lacks feature level 5; 17; 29 for an offset after the end of the queue.
+ *
+ * @param offsets of the messages in the queue; none to check only that the request would be accepted
+ */
+public record DropDeadLetters(String group, int queueId, List<Long> offsets) implements Request {
+    public static final RequestSpec<DropDeadLetters> SPEC =
+            new RequestSpec<>(31_253, "DROP_DEAD_LETTERS", DropDeadLetters::decode);
+
+    public static final int MAX_OFFSETS = 1_000;
+
+    /** The group's dead letter topic. */
+    public String topic() {
+        return Names.DEAD_LETTERS + group;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(Numbers.encode(offsets));
+    }
+
+    private static DropDeadLetters decode(Command command) {
+        FieldReader fields = new FieldReader(SPEC.name(), command.ext());
+        return new DropDeadLetters(
+                fields.text("consumerGroup"),
+                (int) fields.number("queueId", 0, Integer.MAX_VALUE),
+                Numbers.decode(SPEC.name(), command.body(), MAX_OFFSETS));
+    }
+
+    @Override
+    public RequestSpec<DropDeadLetters> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return ExtFields.builder()
+                .put("consumerGroup", group)
+                .put("queueId", queueId)
+                .build();
+    }
+}
