@@ -112,6 +112,16 @@ declare namespace Api {
         subscriptions: Record<string, string>;
         queues: Queue[];
         findings: string[];
+        leftTopics: { topic: string; unconsumed: number }[];
+    };
+    type Effect = {
+        broker: string;
+        topic: string;
+        queueId: number;
+        from: number;
+        to: number;
+        messages: number;
+        id: string | null;
     };
     type Move = {
         broker: string;

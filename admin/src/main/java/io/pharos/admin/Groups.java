@@ -1,14 +1,16 @@
 package io.pharos.admin;
 
 import io.pharos.admin.internal.access.NameCleanup;
-import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.OffsetReset;
-import io.pharos.admin.internal.topic.LiteTopicAdmin;
-import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.admin.internal.group.TopicForgetting;
+import io.pharos.admin.internal.message.DeadLetterDrop;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,14 +41,13 @@ public final class Groups {
     public GroupDescription describe(String group) {
         return session.run(() -> {
             GroupAdmin.Group found = session.complete(groups.describe(session.scope(), group));
-            long lag =
-                    found.queues().stream().mapToLong(GroupAdmin.QueueLag::lag).sum();
+            Long lag = found.lag();
             return new GroupDescription(
                     group,
                     found.members().stream()
                             .map(member -> String.valueOf(member.clientId()))
                             .toList(),
-                    found.broadcasting() ? OptionalLong.empty() : OptionalLong.of(lag + liteLag(group)),
+                    lag == null ? OptionalLong.empty() : OptionalLong.of(lag),
                     found.queues().stream().map(Groups::offset).toList());
         });
     }
@@ -86,29 +87,63 @@ public final class Groups {
         reset(group, topic, null);
     }
 
-    private void reset(String group, String topic, @Nullable Instant time) {
-        session.change(() -> new OffsetReset(session.client(), session.scope(), group, topic, time).apply());
+    /** Plans to move a group to an offset in one queue of a broker group. Consumers may be online. */
+    public Plan planReset(String group, String topic, String broker, int queueId, long offset) {
+        return planReset(group, topic, broker, null, new OffsetReset.OneQueue(queueId, offset));
     }
 
-    /** A lite group has no offsets in queues. The brokers count its lag by the parent topic that it is bound to. */
-    private long liteLag(String group) {
-        Optional<String> parent = session
-                .complete(new Discovery(session.client()).query(session.scope(), BrokerClient::groups))
-                .values()
-                .stream()
-                .flatMap(table -> Optional.ofNullable(table.get(group)).stream())
-                .flatMap(config -> Optional.ofNullable(config.attributes().get(LiteGroup.BIND_TOPIC)).stream())
-                .findFirst();
-        if (parent.isEmpty()) {
-            return 0;
-        }
-        return session
-                .complete(new LiteTopicAdmin(session.client()).list(session.scope(), parent.get(), "", 1))
-                .groups()
-                .stream()
-                .filter(bound -> bound.group().equals(group))
-                .mapToLong(LiteTopicAdmin.Group::lag)
-                .sum();
+    /** Plans what {@link #resetOffsets} does, for one queue of a broker group. */
+    public Plan planReset(String group, String topic, String broker, int queueId, Instant time) {
+        return planReset(group, topic, broker, time, new OffsetReset.OneQueue(queueId, null));
+    }
+
+    private Plan planReset(
+            String group, String topic, String broker, @Nullable Instant time, OffsetReset.OneQueue queue) {
+        OffsetReset reset =
+                session.run(() -> new OffsetReset(session.client(), only(broker), group, topic, time, queue));
+        List<Plan.Effect> effects = reset.preview().stream()
+                .map(move -> new Plan.Effect(
+                        topic,
+                        move.broker(),
+                        move.queueId(),
+                        move.to() + move.redelivered() - move.skipped(),
+                        move.to(),
+                        move.redelivered() + move.skipped(),
+                        Optional.empty()))
+                .toList();
+        return new Plan(session, effects, reset::apply);
+    }
+
+    /**
+     * Plans to move a group past its oldest unconsumed message in one queue, and to keep that message as a dead letter. The plan
+     * fails if the group consumes the message first. Apache RocketMQ and Pharos 1.0.0 cannot do it.
+     */
+    public Plan planSkip(String group, String topic, String broker, int queueId) {
+        return Plan.of(
+                session,
+                () -> new MessageSkip(session.client(), only(broker), new GroupTopic(group, topic), queueId, null));
+    }
+
+    /** Plans to drop a group's pending dead letters with these message ids. Apache RocketMQ and Pharos 1.0.0 cannot do it. */
+    public Plan planDropDeadLetters(String group, Collection<String> messageIds) {
+        return Plan.of(session, () -> new DeadLetterDrop(session.client(), group, messageIds));
+    }
+
+    /**
+     * Plans to remove a group's offsets in a topic, so that the topic is no longer part of its lag. No consumer of the group may
+     * read the topic. Apache RocketMQ and Pharos 1.0.0 cannot do it.
+     */
+    public Plan planForget(String group, String topic) {
+        return Plan.of(
+                session, () -> new TopicForgetting(session.client(), session.scope(), new GroupTopic(group, topic)));
+    }
+
+    private Scope only(String broker) {
+        return new Scope(session.scope().cluster(), List.of(broker));
+    }
+
+    private void reset(String group, String topic, @Nullable Instant time) {
+        session.change(() -> new OffsetReset(session.client(), session.scope(), group, topic, time).apply());
     }
 
     private static GroupDescription.Offset offset(GroupAdmin.QueueLag queue) {

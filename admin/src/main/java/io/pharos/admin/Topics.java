@@ -10,11 +10,13 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -106,6 +108,19 @@ public final class Topics {
                         .run(() -> NameCleanup.deleteTopic(
                                 session.client(), session.scope().cluster(), topic))
                         .stream());
+    }
+
+    /**
+     * Plans to remove a topic's stored messages for all groups. Its settings, rights and consumers stay, and so do messages that
+     * arrive after this call. Apache RocketMQ and Pharos 1.0.0 cannot do it.
+     */
+    public Plan planPurge(String topic) {
+        return Plan.of(session, () -> new TopicPurge(session.client(), session.scope(), topic, null));
+    }
+
+    /** As {@link #planPurge(String)}, for the messages that were stored before a time. A time in the future is refused. */
+    public Plan planPurge(String topic, Instant before) {
+        return Plan.of(session, () -> new TopicPurge(session.client(), session.scope(), topic, before));
     }
 
     private static AdminFailure needsConfirmation(String risk) {

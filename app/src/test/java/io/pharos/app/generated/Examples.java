@@ -1,6 +1,5 @@
 package io.pharos.app.generated;
 
-import static io.pharos.app.generated.cluster.Topology.SINGLE;
 import static io.pharos.app.generated.cluster.Topology.TWO_GROUPS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,21 +9,15 @@ import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
-import io.pharos.app.generated.step.GroupSteps.Resend;
-import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
-import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
-import io.pharos.app.generated.step.PullSteps.Fail;
 import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
-import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
-import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,9 +32,7 @@ final class Examples {
     private static final Step DELETE_TOPIC = new DeleteTopic(TOPIC);
     private static final Step PUSH = new CreateGroup(GROUP, new Group.Application(false, false), 1);
     private static final Step FROM_LATEST = new CreateGroup(GROUP, new Group.Application(false, true), 1);
-    private static final Step SEND = new SendSingly(QUEUE, 3);
     private static final Step PULL = new Pull(GROUP, 1, QUEUE, 32, true);
-    private static final Step POP = new Pop(GROUP, QUEUE, false, 32, true);
 
     private Examples() {}
 
@@ -55,20 +46,6 @@ final class Examples {
 
     static Program of(KnownDisagreement known) {
         return switch (known) {
-            case RETRY_WAITS_FOR_THE_OTHER_WAY_OF_CONSUMING ->
-                program(SINGLE, PUSH, SEND, PULL, new Fail(GROUP, 0, true), new Resend(GROUP), POP, POP);
-            case RETRY_OUTLIVES_ITS_TOPIC ->
-                program(SINGLE, PUSH, SEND, PULL, new Fail(GROUP, 0, false), DELETE_TOPIC, CREATE_TOPIC);
-            case LAG_OMITS_REMOVED_QUEUE ->
-                program(SINGLE, PUSH, POP, SEND, new ResizeTopic(TOPIC, 1), new DescribeGroup(GROUP));
-            case RESET_OMITS_REMOVED_QUEUE ->
-                program(
-                        SINGLE,
-                        PUSH,
-                        SEND,
-                        POP,
-                        new ResizeTopic(TOPIC, 1),
-                        new Reset(GROUP, TOPIC, Reset.Target.EARLIEST));
             case DELETION_MISSES_STOPPED_BROKER_GROUP ->
                 program(
                         TWO_GROUPS,

@@ -3,14 +3,9 @@ package io.pharos.app.generated;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Model;
-import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.PopSteps.WhilePopWaits;
 import io.pharos.app.generated.step.Step;
-import io.pharos.app.generated.step.TopicSteps.CreateTopic;
-import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -57,32 +52,5 @@ record History(Topology topology, Model model, List<Step> steps) {
     /** The group of the last step. */
     Group group() {
         return model.group(last().group());
-    }
-
-    /** Whether a group was reset in a topic that had fewer queues than before. */
-    boolean hasResetAfterRemoval() {
-        Map<String, Integer> most = new HashMap<>();
-        Map<String, Integer> now = new HashMap<>();
-        for (Step step : steps.stream().flatMap(History::parts).toList()) {
-            if (step instanceof CreateTopic create) {
-                most.put(step.topic(), create.settings().queues());
-                now.put(step.topic(), create.settings().queues());
-            } else if (step instanceof ResizeTopic resize) {
-                most.merge(step.topic(), resize.queues(), Math::max);
-                now.put(step.topic(), resize.queues());
-            } else if (step instanceof Reset
-                    && now.get(step.topic()) < most.get(step.topic())
-                    && mayBeEqual(step.topic(), last().topic())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether a queue that has left the route has messages. */
-    boolean hasRemovedMessages() {
-        return model.topics().stream()
-                .anyMatch(
-                        topic -> topic.queues().stream().anyMatch(queue -> queue.end() > 0 && !topic.isRouted(queue)));
     }
 }

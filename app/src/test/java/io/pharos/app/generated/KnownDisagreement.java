@@ -4,12 +4,8 @@ import static io.pharos.app.generated.History.any;
 
 import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.step.FinalSteps.CommitOpenTransactions;
-import io.pharos.app.generated.step.GroupSteps.Resend;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
-import io.pharos.app.generated.step.PopSteps.Pop;
-import io.pharos.app.generated.step.PopSteps.WhilePopWaits;
-import io.pharos.app.generated.step.PullSteps.Fail;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
@@ -23,18 +19,6 @@ import java.util.stream.Stream;
  * in {@link Examples} that must still disagree, so the fix of a fault has to remove its entry.
  */
 enum KnownDisagreement {
-    /** pop.md: a resend reaches a group that pops. A retry waits in the topic of only one way of consuming. */
-    RETRY_WAITS_FOR_THE_OTHER_WAY_OF_CONSUMING,
-
-    /** compatibility.md: a recreated topic inherits nothing. */
-    RETRY_OUTLIVES_ITS_TOPIC,
-
-    /** concepts.md: the lag is the number of messages after the group's offset. It counts only the routed queues. */
-    LAG_OMITS_REMOVED_QUEUE,
-
-    /** cli.md: a reset moves a group in a topic. It leaves out the removed queues, which pops still read. */
-    RESET_OMITS_REMOVED_QUEUE,
-
     /** users.md: a new topic cannot read the old messages. A deletion succeeds without a broker group that is down. */
     DELETION_MISSES_STOPPED_BROKER_GROUP,
 
@@ -44,8 +28,6 @@ enum KnownDisagreement {
     /** cli.md: {@code topic create} creates a topic where it is missing. It gets the defaults there, not its settings. */
     EXTENDED_TOPIC_GETS_DEFAULT_SETTINGS;
 
-    private static final Predicate<Step> POP = any(Pop.class, WhilePopWaits.class);
-    private static final Predicate<Step> RETRY = any(Fail.class, Resend.class);
     private static final Predicate<Step> DELETION = any(DeleteTopic.class);
 
     /** The first entry that explains why the last step of a run has broken a rule. */
@@ -55,15 +37,7 @@ enum KnownDisagreement {
 
     /** Keep each condition narrow, because it also hides other faults that break the same rule. */
     private boolean explains(Rule rule, History run) {
-        boolean wrongPosition = Set.of(
-                        Rule.START, Rule.PULL, Rule.COMMIT, Rule.POP, Rule.RECEIPT, Rule.PEEK, Rule.LONG_POLL, Rule.LAG)
-                .contains(rule);
         return switch (this) {
-            case RETRY_WAITS_FOR_THE_OTHER_WAY_OF_CONSUMING ->
-                rule == Rule.RETRY && run.has(RETRY) && (run.group().pops() || run.hasAnywhere(POP));
-            case RETRY_OUTLIVES_ITS_TOPIC -> rule == Rule.NO_OTHER_RETRY && run.has(RETRY) && run.hasAnywhere(DELETION);
-            case LAG_OMITS_REMOVED_QUEUE -> rule == Rule.LAG && run.hasRemovedMessages();
-            case RESET_OMITS_REMOVED_QUEUE -> wrongPosition && run.hasResetAfterRemoval();
             case DELETION_MISSES_STOPPED_BROKER_GROUP ->
                 Set.of(Rule.TOPIC, Rule.SEND, Rule.ARRIVAL).contains(rule)
                         && run.has(any(StopBroker.class), DELETION)

@@ -73,6 +73,7 @@ final class Regressions {
     private static Map<String, Program> programs() {
         Map<String, Program> all = new TreeMap<>(ALL);
         all.putAll(PositionPrograms.ALL);
+        all.putAll(OwedPrograms.all());
         return all;
     }
 

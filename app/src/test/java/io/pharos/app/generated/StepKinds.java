@@ -46,6 +46,11 @@ import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.PullSteps.PullRetries;
 import io.pharos.app.generated.step.PullSteps.Seek;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
+import io.pharos.app.generated.step.RepairSteps.DropLetter;
+import io.pharos.app.generated.step.RepairSteps.Forget;
+import io.pharos.app.generated.step.RepairSteps.Purge;
+import io.pharos.app.generated.step.RepairSteps.ResetQueue;
+import io.pharos.app.generated.step.RepairSteps.Skip;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.Step.Reading;
 import io.pharos.app.generated.step.Step.Sending;
@@ -70,7 +75,6 @@ import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.GetAllGroupConfig;
 import io.pharos.protocol.broker.GetAllTopicConfig;
-import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetTopicStatsInfo;
 import io.pharos.protocol.broker.HeartBeat;
@@ -90,6 +94,11 @@ import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.extension.FindWaitingMessages;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.ResolveTransaction;
+import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.ForgetTopic;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.PurgeTopic;
+import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
@@ -101,7 +110,7 @@ import java.util.stream.Stream;
 
 /** All steps that programs are made of. A feature adds its own here. */
 final class StepKinds {
-    static final List<StepKind> ALL = Stream.of(producers(), consumers(), operators(), machines(), views())
+    static final List<StepKind> ALL = Stream.of(producers(), consumers(), operators(), repairs(), machines(), views())
             .flatMap(List::stream)
             .toList();
 
@@ -265,6 +274,30 @@ final class StepKinds {
                         .showsIn(Reading.class));
     }
 
+    private static List<StepKind> repairs() {
+        return List.of(
+                kind(Purge.class, 3, dice -> new Purge(dice.topic(), dice.chance(40)), PurgeTopic.SPEC)
+                        .of(Feature.REPAIRS)
+                        .needs(Sending.class, Reading.class)
+                        .showsIn(Reading.class, DescribeGroup.class),
+                kind(ResetQueue.class, 3, dice -> new ResetQueue(dice.group(), dice.queue(), dice.percent()))
+                        .of(Feature.REPAIRS)
+                        .needs(Reading.class)
+                        .showsIn(Reading.class),
+                kind(Skip.class, 5, dice -> new Skip(dice.group(), dice.queue()), SkipMessage.SPEC)
+                        .of(Feature.REPAIRS)
+                        .needs(Reading.class, Sending.class)
+                        .showsIn(Reading.class),
+                kind(DropLetter.class, 4, dice -> new DropLetter(dice.group(), dice.age()), DropDeadLetters.SPEC)
+                        .of(Feature.REPAIRS)
+                        .needs(Skip.class)
+                        .showsIn(Resend.class),
+                kind(Forget.class, 2, dice -> new Forget(dice.group(), dice.topic()), ForgetTopic.SPEC)
+                        .of(Feature.REPAIRS)
+                        .needs(Reading.class)
+                        .showsIn(Reading.class));
+    }
+
     static CreateTopic createTopic(Dice dice, String topic) {
         return new CreateTopic(topic, dice.topicSettings());
     }
@@ -314,7 +347,7 @@ final class StepKinds {
                         8,
                         dice -> new DescribeGroup(dice.group()),
                         GetAllConsumerOffset.SPEC,
-                        GetConsumeStats.SPEC,
+                        GetGroupLag.SPEC,
                         GetAllGroupConfig.SPEC),
                 kind(
                         QueryOffset.class,

@@ -188,6 +188,50 @@ class BrowserTest {
     }
 
     @Test
+    void repairsABacklogAfterPreviews() {
+        cluster.createTopic("orders", 1);
+        List.of("one", "poison", "three").forEach(body -> TestCluster.send(broker, "orders", body));
+        TestCluster.commit(broker, "billing", "orders", 3);
+        Locator dialog = page.locator("dialog");
+        Locator submit = dialog.locator("button[type=submit]");
+
+        open("/groups/billing");
+        button("Move").click();
+        field("New offset").fill("9");
+        assertThat(dialog).containsText("choose one from 0 to 3");
+        field("New offset").fill("1");
+        assertThat(dialog).containsText("Messages redelivered: 2.");
+        submit.click();
+        assertThat(figure("Lag")).hasText("2messages");
+
+        button("Skip").click();
+        assertThat(dialog).containsText("This message becomes a dead letter.");
+        submit.click();
+        assertThat(figure("Lag")).hasText("1messages");
+
+        link("Dead letters").click();
+        assertThat(page.locator("tr.expandable")).containsText("poison");
+        button("Drop").click();
+        submit.click();
+        assertThat(page.getByText("No pending dead letters")).isVisible();
+
+        button("Forget topic").click();
+        assertThat(dialog).containsText("Unconsumed messages: 1.");
+        submit.click();
+        assertThat(figure("Lag")).hasText("0messages");
+
+        open("/topics/orders");
+        button("Purge").click();
+        assertThat(dialog).containsText("Messages removed for all groups: 3.");
+        TestCluster.send(broker, "orders", "after the preview");
+        submit.click();
+        assertThat(field("Name")).hasAttribute("aria-invalid", "true");
+        field("Name").fill("orders");
+        submit.click();
+        assertThat(figure("Retained messages")).hasText("1");
+    }
+
+    @Test
     void drainsABrokerAndUndoesIt() throws Exception {
         cluster.startBroker("broker-b", Map.of());
         cluster.createTopic("orders", 1);

@@ -28,6 +28,7 @@ import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.KvTable;
@@ -47,6 +48,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Typed requests to one broker's master. They work on Pharos and on Apache RocketMQ 4.9 and 5.x. */
 public record BrokerClient(AdminClient client, BrokerRef ref) {
@@ -65,6 +67,29 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
 
     public <T> T read(Request request, Function<ByteBuffer, T> decoder) {
         return client.read(ref.address(), request, decoder);
+    }
+
+    /** As {@link #call}, for a request that Pharos added after 1.0.0. {@code job} is what it does, such as "purge a topic". */
+    public Command callExtension(Request request, String job) {
+        Command response = call(request, ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            throw AdminException.rejected("broker " + name() + " cannot " + job
+                    + ", because it runs Apache RocketMQ or Pharos 1.0.0; upgrade it, or leave it out with --broker");
+        }
+        return response;
+    }
+
+    /**
+     * What a group is owed in each queue; empty for Apache RocketMQ and Pharos 1.0.0, which do not report it.
+     *
+     * @param topic null for all that it consumes
+     */
+    public Optional<List<GetGroupLag.Queue>> lag(String group, @Nullable String topic) {
+        return client.find(
+                ref.address(),
+                new GetGroupLag(group, topic),
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                GetGroupLag::decodeQueues);
     }
 
     public SortedMap<String, TopicConfig> topics() {

@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.route.ClusterInfo;
 import java.time.Duration;
@@ -72,6 +73,14 @@ public record DeadGroup(String cluster, String name, String detail, boolean cont
                         .filter(dead ->
                                 !dead.drained && (scope.cluster() == null || dead.cluster.equals(scope.cluster())))
                         .toList();
+    }
+
+    /** Refuses a change that would miss a group. */
+    public static void requireNone(AdminClient client, Scope scope) {
+        missedBy(client, scope).stream().findFirst().ifPresent(dead -> {
+            throw AdminException.rejected(
+                    dead.name + " " + dead.problem() + "; start it, or name the other brokers with --broker");
+        });
     }
 
     /**

@@ -43,6 +43,15 @@ public record Scope(@Nullable String cluster, List<String> brokers) {
         }
     }
 
+    /** The only selected broker, for a change of one queue. */
+    public static BrokerClient requireOne(Collection<BrokerClient> selected) {
+        if (selected.size() != 1) {
+            throw AdminException.invalid(
+                    "the brokers " + selected + " each have such a queue; choose one with --broker");
+        }
+        return selected.iterator().next();
+    }
+
     static BrokerClient named(List<BrokerClient> all, String name) {
         return all.stream()
                 .filter(broker ->

@@ -21,6 +21,7 @@ public record Finding(Check check, String subject, String problem, String remedy
         QUOTAS_DIFFER,
         ACCESS,
         NOT_CHECKED,
-        MIRROR
+        MIRROR,
+        LEFT_TOPIC
     }
 }

@@ -2,10 +2,13 @@ package io.pharos.admin.internal.doctor;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.doctor.Finding.Check;
+import io.pharos.admin.internal.group.LeftTopic;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.ClientConnection;
+import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.route.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks the online consumer groups of one broker. */
 final class GroupChecks {
@@ -25,7 +29,15 @@ final class GroupChecks {
     static List<Finding> examine(BrokerClient broker) {
         boolean reportsFindings = broker.runtime().supportsDrain();
         List<Finding> findings = new ArrayList<>();
-        broker.onlineGroups(broker.groups().keySet()).forEach((group, members) -> {
+        Map<String, ConsumerConnections> online =
+                broker.onlineGroups(broker.groups().keySet());
+        if (reportsFindings) {
+            broker.client()
+                    .map(online.keySet(), group -> leftTopics(broker, group))
+                    .values()
+                    .forEach(findings::addAll);
+        }
+        online.forEach((group, members) -> {
             members.findings().stream()
                     .filter(text -> !text.startsWith("client id"))
                     .forEach(text -> findings.add(reported(broker, group, text)));
@@ -46,6 +58,15 @@ final class GroupChecks {
             }
         });
         return findings;
+    }
+
+    private static List<Finding> leftTopics(BrokerClient broker, String group) {
+        Stream<GetGroupLag.Queue> left = broker.lag(group, null).orElse(List.of()).stream()
+                .filter(queue -> queue.state() == GetGroupLag.State.LEFT && queue.unconsumed() > 0);
+        return LeftTopic.of(left, GetGroupLag.Queue::topic, GetGroupLag.Queue::unconsumed).stream()
+                .map(topic ->
+                        new Finding(Check.LEFT_TOPIC, group, broker + ": " + topic.problem(), topic.remedy(group)))
+                .toList();
     }
 
     private static Finding reported(BrokerClient broker, String group, String text) {

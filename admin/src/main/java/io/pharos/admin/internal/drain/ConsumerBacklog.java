@@ -14,6 +14,7 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -37,6 +38,8 @@ final class ConsumerBacklog {
 
     /** An offline group may have offsets only on other brokers. An unreachable one keeps its last entry. */
     private final Map<String, Set<GroupTopic>> subscriptionsByPeer = new HashMap<>();
+
+    private boolean reportsLag = true;
 
     ConsumerBacklog(BrokerClient broker, DrainOptions options) {
         this.broker = broker;
@@ -88,7 +91,7 @@ final class ConsumerBacklog {
                                             : blockers::add);
                 }
             } else if (topic.startsWith(Names.DEAD_LETTERS)) {
-                DeadLetters.Count dead = DeadLetters.count(broker.name(), topic, ranges, groups.offsets());
+                DeadLetters.Count dead = DeadLetters.count(broker, topic, ranges, groups.offsets());
                 if (dead.pending() > 0) {
                     warnings.add(dead.pending() + " dead letters stay on the broker; see 'pharos dlq list "
                             + dead.group() + "'");
@@ -138,7 +141,7 @@ final class ConsumerBacklog {
         try {
             lag = members != null && groups.isBroadcasting(key.group())
                     ? broadcastLag(key, members, configured)
-                    : lag(configured, offsets) + hidden;
+                    : reportedLag(key, lag(configured, offsets) + hidden);
         } catch (AdminException failure) {
             return Optional.of(Blocker.unchecked(subject, failure.getMessage()));
         }
@@ -149,11 +152,31 @@ final class ConsumerBacklog {
         } else if (members == null) {
             hint = "; the group is offline: start it, or use --ignore-group " + key.group();
         } else if (!members.subscriptions().containsKey(key.topic())) {
-            hint = "; no member subscribes to the topic: 'pharos group reset' can skip them";
+            hint =
+                    "; no member subscribes to the topic: 'pharos group reset' can skip them, and 'pharos group forget' removes its offsets";
         }
         return lag == 0
                 ? Optional.empty()
                 : Optional.of(Blocker.of(Kind.LAG, subject, lag, lag + " unconsumed" + hint));
+    }
+
+    /**
+     * The snapshot decides whether a group is finished, because its order of reads misses no message. The number is the broker's,
+     * which knows what pop consumers have acknowledged.
+     */
+    private long reportedLag(GroupTopic key, long byOffsets) {
+        if (byOffsets == 0 || !reportsLag) {
+            return byOffsets;
+        }
+        Optional<List<GetGroupLag.Queue>> reported = broker.lag(key.group(), key.topic());
+        reportsLag = reported.isPresent();
+        return reported.map(queues -> Math.max(
+                        1,
+                        queues.stream()
+                                .filter(queue -> queue.state() != GetGroupLag.State.REMOVED)
+                                .mapToLong(GetGroupLag.Queue::unconsumed)
+                                .sum()))
+                .orElse(byOffsets);
     }
 
     /** The lag of the slowest member. Broadcasting consumers keep their own offsets. */

@@ -1,12 +1,10 @@
 package io.pharos.admin.internal.group;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.GroupTopic;
-import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -14,13 +12,13 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.ClientConnection;
-import io.pharos.protocol.broker.ConsumeStats;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
-import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -49,7 +47,7 @@ public final class GroupAdmin {
     /**
      * A group across brokers.
      *
-     * @param lag unconsumed messages; null if a server did not respond or the group is broadcasting
+     * @param lag unconsumed messages; null if a broker did not respond or the group is broadcasting
      * @param findings stuck queues, duplicate client ids and mixed subscriptions, as Pharos brokers report them
      */
     public record Group(
@@ -59,7 +57,8 @@ public final class GroupAdmin {
             List<ClientConnection> members,
             Map<String, String> subscriptions,
             List<QueueLag> queues,
-            List<String> findings) {}
+            List<String> findings,
+            List<LeftTopic> leftTopics) {}
 
     /** A group's position in a queue. {@code offset} is null if it has committed none. */
     public record QueueLag(
@@ -74,7 +73,7 @@ public final class GroupAdmin {
     public record Summary(
             String name, int members, @Nullable Long lag, int findings, List<String> topics) {}
 
-    private record BrokerView(GroupState state, Map<String, List<QueueLag>> queuesByGroup) {}
+    private record BrokerView(GroupState state, BrokerLag lag, Map<String, Long> liteLag) {}
 
     /** Lists user groups; with {@code all}, also system groups. */
     public Partial<List<Summary>> list(Scope scope, boolean all) {
@@ -209,70 +208,37 @@ public final class GroupAdmin {
                 .flatMap(view -> view.state().groups().stream())
                 .distinct()
                 .sorted()
-                .map(group -> merge(group, all, views.failures().isEmpty()))
+                .map(group -> merge(group, all, hasAllBrokers(views)))
                 .toList());
+    }
+
+    /** One name server is enough to find the brokers. */
+    private boolean hasAllBrokers(Partial<?> result) {
+        return result.failures().stream()
+                .allMatch(failure -> client.nameServers().contains(failure.target()));
     }
 
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {
         GroupState state = GroupState.read(broker, selected);
-        Set<GroupTopic> subscriptions = state.subscriptions();
-        Map<String, TopicConfig> topics =
-                broker.topics(subscriptions.stream().map(GroupTopic::topic).collect(Collectors.toSet()));
-        Map<String, List<QueueRange>> ranges =
-                client.map(topics.keySet(), topic -> broker.ranges(requireNonNull(topics.get(topic))));
-        Map<String, List<QueueLag>> queuesByGroup = new HashMap<>();
-        for (GroupTopic key : subscriptions) {
-            List<QueueRange> queues = ranges.getOrDefault(key.topic(), List.of());
-            for (int queueId = 0; queueId < queues.size(); queueId++) {
-                long offset = state.offsets().get(key.group(), key.topic(), queueId);
-                QueueRange range = queues.get(queueId);
-                queuesByGroup
-                        .computeIfAbsent(key.group(), absent -> new ArrayList<>())
-                        .add(new QueueLag(
-                                key.topic(),
-                                broker.name(),
-                                queueId,
-                                offset < 0 ? null : offset,
-                                range.max(),
-                                range.countFrom(offset)));
-            }
-        }
-        return new BrokerView(
-                state,
-                client.map(
-                        queuesByGroup.keySet(),
-                        group -> withoutAcknowledged(broker, group, requireNonNull(queuesByGroup.get(group)))));
+        return new BrokerView(state, BrokerLag.read(broker, state), liteLag(broker, state));
     }
 
-    /** Pop consumers acknowledge messages after their consumer offset. Only the broker knows how many. */
-    private static List<QueueLag> withoutAcknowledged(BrokerClient broker, String group, List<QueueLag> queues) {
-        String topics = queues.stream()
-                .filter(queue -> queue.offset() != null && queue.lag() > 1)
-                .map(QueueLag::topic)
-                .distinct()
-                .collect(Collectors.joining(";"));
-        if (topics.isEmpty()) {
-            return queues;
+    /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to. */
+    private static Map<String, Long> liteLag(BrokerClient broker, GroupState state) {
+        Map<String, Long> lag = new HashMap<>();
+        for (String parent : Set.copyOf(state.liteParents().values())) {
+            Command response = broker.call(
+                    new ListLiteTopics(parent, "", 0),
+                    ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                    ResponseCode.TOPIC_NOT_EXIST,
+                    ResponseCode.INVALID_PARAMETER);
+            if (response.code() == ResponseCode.SUCCESS) {
+                AdminClient.decode(broker.name(), response.body(), ListLiteTopics.Listing::decode)
+                        .groups()
+                        .forEach(group -> lag.put(group.group(), group.lag()));
+            }
         }
-        Map<MessageQueue, ConsumeStats.Progress> reported;
-        try {
-            reported = broker.read(new GetConsumeStats(group, null, topics), ConsumeStats::decode)
-                    .queues();
-        } catch (AdminException failure) {
-            // The offsets still give an upper bound.
-            return queues;
-        }
-        return queues.stream()
-                .map(queue -> {
-                    ConsumeStats.Progress progress =
-                            reported.get(new MessageQueue(queue.topic(), queue.broker(), queue.queueId()));
-                    long lag = progress == null
-                            ? queue.lag()
-                            : Math.min(queue.lag(), Math.max(0, progress.brokerOffset() - progress.consumerOffset()));
-                    return new QueueLag(
-                            queue.topic(), queue.broker(), queue.queueId(), queue.offset(), queue.maxOffset(), lag);
-                })
-                .toList();
+        return lag;
     }
 
     private static Group merge(String group, Map<BrokerClient, BrokerView> views, boolean complete) {
@@ -281,7 +247,7 @@ public final class GroupAdmin {
         List<QueueLag> queues = new ArrayList<>();
         List<String> findings = new ArrayList<>();
         views.forEach((broker, view) -> {
-            queues.addAll(view.queuesByGroup().getOrDefault(group, List.of()));
+            queues.addAll(view.lag().owed().getOrDefault(group, List.of()));
             ConsumerConnections online = view.state().online().get(group);
             if (online != null) {
                 // A member connects to every broker, but two connections to one broker are two members.
@@ -295,12 +261,22 @@ public final class GroupAdmin {
         queues.sort(Comparator.comparing(QueueLag::topic));
         boolean broadcasting =
                 views.values().stream().anyMatch(view -> view.state().isBroadcasting(group));
-        Long lag = complete && !broadcasting
-                ? queues.stream().mapToLong(QueueLag::lag).sum()
-                : null;
+        long sum = queues.stream().mapToLong(QueueLag::lag).sum()
+                + views.values().stream()
+                        .mapToLong(view -> view.liteLag().getOrDefault(group, 0L))
+                        .sum();
+        Long lag = complete && !broadcasting ? sum : null;
         List<ClientConnection> members =
                 byClientId.values().stream().flatMap(List::stream).toList();
-        return new Group(group, broadcasting, lag, members, subscriptions, broadcasting ? List.of() : queues, findings);
+        List<LeftTopic> left = LeftTopic.of(
+                views.values().stream().flatMap(view -> view.lag().left().getOrDefault(group, List.of()).stream()),
+                QueueLag::topic,
+                QueueLag::lag);
+        left.stream()
+                .filter(topic -> topic.unconsumed() > 0)
+                .forEach(topic -> findings.add(topic.problem() + "; " + topic.remedy(group)));
+        return new Group(
+                group, broadcasting, lag, members, subscriptions, broadcasting ? List.of() : queues, findings, left);
     }
 
     private static Summary summary(Group group) {

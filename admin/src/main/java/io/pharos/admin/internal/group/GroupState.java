@@ -4,7 +4,11 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.protocol.broker.ConsumerConnections;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -13,15 +17,24 @@ import java.util.function.Predicate;
  * Consumer groups on one broker.
  *
  * @param online members of the groups that have any
+ * @param liteParents the parent topic of each lite group
  */
-public record GroupState(Set<String> groups, Map<String, ConsumerConnections> online, OffsetTable offsets) {
+public record GroupState(
+        Set<String> groups,
+        Map<String, ConsumerConnections> online,
+        OffsetTable offsets,
+        Map<String, String> liteParents) {
     /** Reads the selected groups. */
     public static GroupState read(BrokerClient broker, Predicate<String> selected) {
         OffsetTable offsets = broker.offsets();
-        Set<String> groups = new TreeSet<>(broker.groups().keySet());
+        Map<String, GroupConfig> configs = broker.groups();
+        Set<String> groups = new TreeSet<>(configs.keySet());
         offsets.entries().keySet().forEach(key -> groups.add(key.group()));
         groups.removeIf(selected.negate());
-        return new GroupState(groups, broker.onlineGroups(groups), offsets);
+        Map<String, String> liteParents = new HashMap<>();
+        groups.forEach(group -> Optional.ofNullable(LiteGroup.of(configs.get(group)))
+                .ifPresent(lite -> liteParents.put(group, lite.topic())));
+        return new GroupState(groups, broker.onlineGroups(groups), offsets, liteParents);
     }
 
     /** What the groups consume: the topics in which they have offsets or to which they subscribe. */

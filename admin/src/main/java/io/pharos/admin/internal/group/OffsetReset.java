@@ -26,6 +26,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A planned reset of a group's offsets in one topic, which can be previewed before it is applied. */
@@ -40,6 +43,7 @@ public final class OffsetReset {
     private final String group;
     private final String topic;
     private final @Nullable Instant time;
+    private final @Nullable OneQueue only;
     private final Map<BrokerClient, List<Move>> moves;
 
     /**
@@ -51,12 +55,28 @@ public final class OffsetReset {
      */
     public record Move(String broker, int queueId, @Nullable Long from, long to, long redelivered, long skipped) {}
 
+    /** Limits a reset to one queue of one broker. {@code offset} is its target; null to reset by time. */
+    public record OneQueue(int queueId, @Nullable Long offset) {}
+
+    /** Plans a reset of all queues. */
+    public OffsetReset(AdminClient client, Scope scope, String group, String topic, @Nullable Instant time) {
+        this(client, scope, group, topic, time, null);
+    }
+
     /**
      * Plans a reset without changing anything. Throws unless every server responds.
      *
      * @param time the group resumes at the first message stored at or after it; null for the end of each queue
+     * @param only null for all queues, including the removed ones that have messages
      */
-    public OffsetReset(AdminClient client, Scope scope, String group, String topic, @Nullable Instant time) {
+    public OffsetReset(
+            AdminClient client,
+            Scope scope,
+            String group,
+            String topic,
+            @Nullable Instant time,
+            @Nullable OneQueue only) {
+        this.only = only;
         this.discovery = new Discovery(client);
         this.group = group;
         this.topic = topic;
@@ -70,9 +90,19 @@ public final class OffsetReset {
         }
         Partial<Map<BrokerClient, TopicConfig>> found = new TopicAdmin(client).locate(scope, topic);
         found.requireComplete();
+        if (only != null) {
+            checkOneQueue(Scope.requireOne(found.value().keySet()));
+        }
         this.moves = client.map(
                 found.value().keySet(),
                 broker -> plan(broker, requireNonNull(found.value().get(broker))));
+    }
+
+    private void checkOneQueue(BrokerClient broker) {
+        if (!resetsOnServer(broker) && broker.members(group).isPresent()) {
+            throw AdminException.rejected("broker " + broker
+                    + " can reset online consumers only in all queues; stop the consumers of " + group + " first");
+        }
     }
 
     /** Refuses a reset to the future, which would skip all messages. */
@@ -94,40 +124,69 @@ public final class OffsetReset {
     /**
      * Applies the reset, but skips no message that an earlier preview did not count.
      *
-     * @param previewed for each broker, the new offsets of that preview by queue id
+     * @param previewed for each broker, the new offsets of that preview in its order
      * @throws AdminException before any change, if messages would be skipped in a queue that the preview lacks
      */
     public List<Outcome> applyWithin(Map<String, List<Long>> previewed) {
         Map<BrokerClient, List<Move>> limited = new LinkedHashMap<>();
         moves.forEach((broker, planned) -> limited.put(
                 broker,
-                planned.stream()
-                        .map(move -> limit(move, previewed.getOrDefault(move.broker(), List.of())))
+                IntStream.range(0, planned.size())
+                        .mapToObj(index ->
+                                limit(planned.get(index), index, previewed.getOrDefault(broker.name(), List.of())))
                         .toList()));
         return discovery.change(new Partial<>(limited, List.of()), this::applyTo);
     }
 
-    private static Move limit(Move move, List<Long> previewed) {
+    private static Move limit(Move move, int index, List<Long> previewed) {
         if (move.skipped() == 0) {
             return move;
         }
-        if (move.queueId() >= previewed.size()) {
+        if (index >= previewed.size()) {
             throw AdminException.rejected("the preview lacks queue " + move.queueId() + " of " + move.broker()
                     + ", where the reset would skip " + move.skipped() + " messages; check the new preview");
         }
         long start = move.to() - move.skipped();
-        long to = Math.max(start, Math.min(move.to(), previewed.get(move.queueId())));
+        long to = Math.max(start, Math.min(move.to(), previewed.get(index)));
         return new Move(move.broker(), move.queueId(), move.from(), to, 0, to - start);
+    }
+
+    /** The ranges of the queues that consumers can read, by id. */
+    private SortedMap<Integer, QueueRange> readableQueues(BrokerClient broker, TopicConfig config) {
+        SortedMap<Integer, QueueRange> queues = new TreeMap<>();
+        List<QueueRange> configured = broker.ranges(config);
+        IntStream.range(0, config.readQueues()).forEach(queueId -> queues.put(queueId, configured.get(queueId)));
+        broker.lag(group, topic).orElse(List.of()).stream()
+                .filter(queue -> queue.max() > 0)
+                .forEach(queue -> queues.putIfAbsent(queue.queueId(), new QueueRange(queue.min(), queue.max())));
+        if (only != null && !queues.containsKey(only.queueId)) {
+            throw AdminException.invalid("topic " + topic + " has no queue " + only.queueId + " on " + broker
+                    + "; see 'pharos topic describe " + topic + "'");
+        }
+        return only == null ? queues : queues.subMap(only.queueId, only.queueId + 1);
+    }
+
+    private long target(BrokerClient broker, int queueId, QueueRange range) {
+        Long offset = only == null ? null : only.offset;
+        if (offset == null) {
+            return time == null ? range.max() : firstOffsetAt(broker, queueId, range, time);
+        }
+        if (offset < range.min() || offset > range.max()) {
+            throw AdminException.invalid("offset " + offset + " is not in queue " + queueId + "; choose one from "
+                    + range.min() + " to " + range.max());
+        }
+        return offset;
     }
 
     private List<Move> plan(BrokerClient broker, TopicConfig config) {
         OffsetTable offsets = broker.offsets();
-        List<QueueRange> ranges = broker.ranges(config);
         List<Move> planned = new ArrayList<>();
-        for (int queueId = 0; queueId < config.readQueues(); queueId++) {
-            QueueRange range = ranges.get(queueId);
+        for (Map.Entry<Integer, QueueRange> queue :
+                readableQueues(broker, config).entrySet()) {
+            int queueId = queue.getKey();
+            QueueRange range = queue.getValue();
             long from = offsets.get(group, topic, queueId);
-            long to = time == null ? range.max() : firstOffsetAt(broker, queueId, range, time);
+            long to = target(broker, queueId, range);
             long distance = to - Math.max(from, range.min());
             planned.add(new Move(
                     broker.name(), queueId, from < 0 ? null : from, to, Math.max(0, -distance), Math.max(0, distance)));
@@ -162,6 +221,8 @@ public final class OffsetReset {
                     broker.call(new InvokeBrokerToResetOffset(group, topic, move.queueId(), move.to(), millis, true)));
         } else if (broker.members(group).isEmpty()) {
             planned.forEach(move -> broker.commit(group, topic, move.queueId(), move.to()));
+        } else if (only != null) {
+            throw AdminException.rejected("a consumer of " + group + " has started; stop it first");
         } else {
             broker.call(new InvokeBrokerToResetOffset(group, topic, ALL_QUEUES, null, millis, true));
             return "reset sent to the online consumers";

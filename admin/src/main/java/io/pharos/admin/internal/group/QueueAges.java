@@ -48,7 +48,8 @@ public final class QueueAges {
             List<ClientConnection> members,
             Map<String, String> subscriptions,
             List<Queue> queues,
-            List<String> findings) {}
+            List<String> findings,
+            List<LeftTopic> leftTopics) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
         return new GroupAdmin(client)
@@ -60,7 +61,8 @@ public final class QueueAges {
                         group.members(),
                         group.subscriptions(),
                         queues(client, group),
-                        group.findings()));
+                        group.findings(),
+                        group.leftTopics()));
     }
 
     private static List<Queue> queues(AdminClient client, Group group) {

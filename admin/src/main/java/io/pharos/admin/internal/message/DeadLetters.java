@@ -16,6 +16,7 @@ import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -29,8 +30,8 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
- * Lists dead letters and resends them to their group's retry topic, so that no other group receives them again. A queue
- * cannot drop single messages, so the offsets of {@link ResourceNames#RESEND_GROUP} mark what has been resent.
+ * Lists dead letters and resends them to their group's retry topic, so that no other group receives them again. The
+ * offsets of {@link ResourceNames#RESEND_GROUP} mark what has been resent.
  */
 public final class DeadLetters {
 
@@ -203,7 +204,7 @@ public final class DeadLetters {
     }
 
     /** One cursor for each queue, ending at its current end: a message that fails again is not resent in a loop. */
-    private List<QueueCursor> cursors(BrokerClient broker, String group, boolean includeResent) {
+    List<QueueCursor> cursors(BrokerClient broker, String group, boolean includeResent) {
         String name = Names.DEAD_LETTERS + group;
         TopicConfig topic = discovery.readableTopics(broker, name).get(name);
         if (topic == null) {
@@ -240,12 +241,12 @@ public final class DeadLetters {
         OffsetTable offsets = broker.offsets();
         return broker.topics().values().stream()
                 .filter(topic -> topic.name().startsWith(Names.DEAD_LETTERS))
-                .map(topic -> count(broker.name(), topic.name(), broker.ranges(topic), offsets))
+                .map(topic -> count(broker, topic.name(), broker.ranges(topic), offsets))
                 .toList();
     }
 
     /** Counts the messages in a dead-letter topic's queues. */
-    public static Count count(String broker, String topic, List<QueueRange> queues, OffsetTable offsets) {
+    public static Count count(BrokerClient broker, String topic, List<QueueRange> queues, OffsetTable offsets) {
         long pending = 0;
         long stored = 0;
         for (int queueId = 0; queueId < queues.size(); queueId++) {
@@ -253,6 +254,19 @@ public final class DeadLetters {
             pending += range.countFrom(offsets.marker(ResourceNames.RESEND_GROUP, topic, queueId, range));
             stored += range.countFrom(0);
         }
-        return new Count(topic.substring(Names.DEAD_LETTERS.length()), broker, pending, stored);
+        if (stored > 0) {
+            // Only the broker knows the dropped ones. The tools' group has no offset, so it is owed all.
+            stored = unconsumed(broker, ResourceNames.TOOLS_GROUP, topic).orElse(stored);
+            pending = pending == 0
+                    ? 0
+                    : unconsumed(broker, ResourceNames.RESEND_GROUP, topic).orElse(pending);
+        }
+        return new Count(topic.substring(Names.DEAD_LETTERS.length()), broker.name(), pending, stored);
+    }
+
+    private static Optional<Long> unconsumed(BrokerClient broker, String group, String topic) {
+        return broker.lag(group, topic)
+                .map(queues ->
+                        queues.stream().mapToLong(GetGroupLag.Queue::unconsumed).sum());
     }
 }

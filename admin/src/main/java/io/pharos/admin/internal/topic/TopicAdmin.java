@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,20 @@ public final class TopicAdmin {
                     .map(entry -> summary(entry.getKey(), entry.getValue()))
                     .toList();
         });
+    }
+
+    /** The brokers of a scope that have a topic. Throws unless every broker responds, and they are of one cluster. */
+    public Set<BrokerClient> requireOnAllBrokers(Scope scope, String topic) {
+        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
+        // One name server is enough to find the brokers.
+        new Partial<>(
+                        found.value(),
+                        found.failures().stream()
+                                .filter(failure -> !client.nameServers().contains(failure.target()))
+                                .toList())
+                .requireComplete();
+        scope.requireOneCluster(found);
+        return found.value().keySet();
     }
 
     /** Throws, suggesting the nearest name, if no broker has the topic. */

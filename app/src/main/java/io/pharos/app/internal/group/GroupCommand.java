@@ -33,7 +33,9 @@ import picocli.CommandLine.Parameters;
             GroupCommand.Create.class,
             GroupCommand.Update.class,
             GroupCommand.Delete.class,
-            ResetCommand.class
+            ResetCommand.class,
+            SkipCommand.class,
+            ForgetCommand.class
         })
 public final class GroupCommand extends CommandGroup {
     @Command(name = "list", description = "Lists consumer groups with their members and lag.")

@@ -32,10 +32,21 @@ final class ResetCommand extends DestructiveCommand {
 
     @Option(
             names = "--to",
-            required = true,
             paramLabel = "POSITION",
             description = "earliest, latest, or a time such as 2026-01-31T08:00:00Z or 15m (ago).")
-    private String position = "";
+    private @Nullable String position;
+
+    @Option(
+            names = "--queue",
+            paramLabel = "ID",
+            description = "Only this queue. Needs --broker if several brokers have the topic.")
+    private @Nullable Integer queueId;
+
+    @Option(
+            names = "--offset",
+            paramLabel = "OFFSET",
+            description = "With --queue, instead of --to: the next message to consume.")
+    private @Nullable Long offset;
 
     @Option(names = "--dry-run", description = "Shows only the preview.")
     private boolean dryRun;
@@ -45,24 +56,34 @@ final class ResetCommand extends DestructiveCommand {
 
     @Override
     protected int run() throws IOException {
-        Instant time = time();
-        OffsetReset reset = new OffsetReset(admin(), scope.get(), group, topic, time);
+        if ((position == null) == (offset == null) || (offset != null && queueId == null)) {
+            throw usage("give either --to, or --queue and --offset");
+        }
+        Instant time = position == null ? null : time(position);
+        OffsetReset reset = new OffsetReset(
+                admin(),
+                scope.get(),
+                group,
+                topic,
+                time,
+                queueId == null ? null : new OffsetReset.OneQueue(queueId, offset));
         warnOfDeadGroups(scope.get());
         List<OffsetReset.Move> moves = reset.preview();
         if (dryRun) {
             return output().report("preview", new Partial<>(moves, List.of()), all -> print(all, time));
         }
         print(moves, time);
-        confirm("reset group " + group + " in topic " + topic);
+        confirm("reset group " + group + " in " + (queueId == null ? "" : "queue " + queueId + " of ") + "topic "
+                + topic);
         return output().outcomes(reset.apply());
     }
 
-    private @Nullable Instant time() {
+    private @Nullable Instant time(String text) {
         try {
-            return switch (position) {
+            return switch (text) {
                 case "earliest" -> Instant.EPOCH;
                 case "latest" -> null;
-                default -> Times.instant(position, Clock.system());
+                default -> Times.instant(text, Clock.system());
             };
         } catch (TypeConversionException malformed) {
             throw usage("--to must be earliest, latest or a time: " + malformed.getMessage());

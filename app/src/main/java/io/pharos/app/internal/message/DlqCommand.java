@@ -1,12 +1,15 @@
 package io.pharos.app.internal.message;
 
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.message.DeadLetterDrop;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.app.internal.cli.RepairCommand;
 import io.pharos.app.internal.cli.Table;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,8 +19,8 @@ import picocli.CommandLine.Parameters;
 /** The verbs of {@code pharos dlq}. */
 @Command(
         name = "dlq",
-        description = "Lists and resends dead letters.",
-        subcommands = {DlqCommand.ListAll.class, DlqCommand.Resend.class})
+        description = "Lists, resends and drops dead letters.",
+        subcommands = {DlqCommand.ListAll.class, DlqCommand.Resend.class, DlqCommand.Drop.class})
 public final class DlqCommand extends CommandGroup {
     @Command(
             name = "list",
@@ -44,6 +47,30 @@ public final class DlqCommand extends CommandGroup {
                 counts.forEach(count -> table.row(count.group(), count.broker(), count.pending(), count.stored()));
                 output().table(table);
             });
+        }
+    }
+
+    @Command(name = "drop", description = "Previews and then drops chosen dead letters, which can no longer be resent.")
+    static final class Drop extends RepairCommand {
+        @Parameters(paramLabel = "GROUP", description = "The consumer group.")
+        private String group = "";
+
+        @Option(
+                names = "--id",
+                required = true,
+                split = ",",
+                paramLabel = "ID",
+                description = "A pending dead letter. Repeatable.")
+        private List<String> ids = new ArrayList<>();
+
+        @Override
+        protected int run() throws IOException {
+            warnOfDeadGroups(Scope.ALL);
+            DeadLetterDrop drop = new DeadLetterDrop(admin(), group, ids);
+            return repair(
+                    drop,
+                    "These letters can no longer be listed or resent.",
+                    "drop " + drop.messages() + " dead letters of group " + group);
         }
     }
 

@@ -25,12 +25,13 @@ import picocli.CommandLine.Parameters;
 /** The verbs of {@code pharos topic}. */
 @Command(
         name = "topic",
-        description = "Creates, lists, describes, updates and deletes topics.",
+        description = "Creates, lists, describes, updates, purges and deletes topics.",
         subcommands = {
             TopicCommand.Create.class,
             TopicCommand.ListAll.class,
             TopicCommand.Describe.class,
             TopicCommand.Update.class,
+            PurgeCommand.class,
             TopicCommand.Delete.class
         })
 public final class TopicCommand extends CommandGroup {

@@ -92,11 +92,11 @@ public final class Group {
 
     /** Its offset, or else the first message. */
     public long offset(Queue queue) {
-        return positions.containsKey(queue) ? position(queue).offset() : 0;
+        return positions.containsKey(queue) ? position(queue).offset() : queue.first();
     }
 
     public long lag(Queue queue) {
-        return positions.containsKey(queue) ? position(queue).lag() : queue.end();
+        return positions.containsKey(queue) ? position(queue).lag() : queue.end() - queue.first();
     }
 
     private Position positionOrFirst(Queue queue, long now) {
@@ -122,9 +122,11 @@ public final class Group {
                         .map(positions::get)
                         .noneMatch(other -> other != null && other.createdAt() < queue.createdAt());
         // Offsets in only some of the older queues leave it open whether the topic is new to the group.
-        boolean mayBeOld = offset == 0 && topic.queues().stream().anyMatch(positions::containsKey);
+        boolean mayBeOld = offset <= queue.first() && topic.queues().stream().anyMatch(positions::containsKey);
         Rule.START.expect(
-                "the start in " + queue.ref(), offset, atEndIfNew && isNew && !mayBeOld ? queue.end() : offset(queue));
+                "the start in " + queue.ref(),
+                queue.retained(offset),
+                atEndIfNew && isNew && !mayBeOld ? queue.end() : offset(queue));
     }
 
     void pulled(Queue queue, List<Delivery> deliveries) {
@@ -217,6 +219,30 @@ public final class Group {
         lease.position().finish(lease);
         retries.deadLetter(
                 new Retries.Failed(lease.delivery().message(), lease.position().queue()));
+    }
+
+    /** An operator makes the first unfinished message a dead letter. Other receipts stay valid, unless the group pulls. */
+    public Message skip(Queue queue, long now) {
+        long offset = offset(queue);
+        Lease lease = position(queue).oldestLease();
+        if (lease != null && members.isEmpty()) {
+            deadLetter(lease);
+        } else {
+            retries.deadLetter(new Retries.Failed(queue.at(offset), queue));
+            reset(queue, offset + 1, now);
+        }
+        return queue.at(offset);
+    }
+
+    /** The group is new to a topic again. */
+    public void forget(Topic topic) {
+        topic.queues().forEach(positions::remove);
+        receipts.removeIf(lease -> topic.queues().contains(lease.position().queue()));
+        retries.forgotten(topic);
+    }
+
+    void purged(Queue queue) {
+        Optional.ofNullable(position(queue)).ifPresent(Position::purged);
     }
 
     /** Running consumers read a topic that is created again from its first message. */

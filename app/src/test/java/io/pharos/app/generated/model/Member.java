@@ -44,7 +44,9 @@ public final class Member {
             checkNoSkip(Rule.PULL, queue, from);
         } else {
             Rule.PULL.expect(
-                    "the offset of the pull", from, cursors.get(queue.ref()).next());
+                    "the offset of the pull",
+                    from,
+                    queue.retained(cursors.get(queue.ref()).next()));
         }
         Rule.PULL.check(deliveries.size() <= max, () -> "more than " + max + " messages: " + deliveries);
         Rule.PULL.check(!deliveries.isEmpty() || from == queue.end(), () -> "nothing before the queue's end");

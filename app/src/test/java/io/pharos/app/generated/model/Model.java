@@ -90,6 +90,12 @@ public final class Model {
         groups().forEach(group -> group.deleted(topic));
     }
 
+    /** Removes a queue's messages before an offset, for all groups. */
+    public void purge(Queue queue, long before) {
+        queue.purge(before);
+        groups().forEach(group -> group.purged(queue));
+    }
+
     public void createGroup(String name, Group.Application application, int maxRetries) {
         groups.put(name, new Group(name, application, maxRetries));
     }

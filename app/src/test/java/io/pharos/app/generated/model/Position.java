@@ -23,7 +23,7 @@ public final class Position {
 
     Position(Queue queue, long offset, long now) {
         this.queue = queue;
-        next = offset;
+        next = queue.retained(offset);
         createdAt = now;
     }
 
@@ -53,7 +53,7 @@ public final class Position {
     void moveTo(long offset) {
         leases.values().forEach(Lease::end);
         leases.clear();
-        next = offset;
+        next = queue.retained(offset);
         resetPending = false;
     }
 
@@ -88,7 +88,7 @@ public final class Position {
                         expired(now)
                                 .filter(lease -> lease.nextRetries() <= maxRetries)
                                 .map(lease -> lease.delivery().message()),
-                        queue.messages().stream().skip(next))
+                        queue.messages().stream().skip(next - queue.first()))
                 .toList();
     }
 
@@ -117,6 +117,23 @@ public final class Position {
         Lease lease = new Lease(this, delivery, visibleAt);
         leases.put(delivery.offset(), lease);
         return lease;
+    }
+
+    /** Whether a pop consumer has a message whose invisible time has not ended. */
+    public boolean isHeld(long now) {
+        return leases.values().stream().anyMatch(lease -> !lease.isExpired(now));
+    }
+
+    /** The lease of the first message that the group has not finished; null if that was not popped. */
+    Lease oldestLease() {
+        return leases.get(offset());
+    }
+
+    /** The queue's oldest messages are gone, and so are their receipts. */
+    void purged() {
+        leases.headMap(queue.first()).values().forEach(Lease::end);
+        leases.headMap(queue.first()).clear();
+        next = queue.retained(next);
     }
 
     void finish(Lease lease) {

@@ -8,6 +8,7 @@ public final class Queue {
     private final QueueRef ref;
     private final long createdAt;
     private final List<Stored> stored = new ArrayList<>();
+    private long first;
 
     private record Stored(Message message, long time) {}
 
@@ -29,8 +30,23 @@ public final class Queue {
         return stored.size();
     }
 
+    /** The offset of the oldest message that was not purged. */
+    public long first() {
+        return first;
+    }
+
+    /** Where a consumer at an offset continues. */
+    public long retained(long offset) {
+        return Math.max(first, offset);
+    }
+
+    void purge(long before) {
+        first = retained(before);
+    }
+
+    /** The messages from {@link #first} on. */
     public List<Message> messages() {
-        return stored.stream().map(Stored::message).toList();
+        return stored.stream().skip(first).map(Stored::message).toList();
     }
 
     Message at(long offset) {
@@ -43,7 +59,7 @@ public final class Queue {
 
     /** The offset of the first message that was stored at or after a time. */
     public long offsetAt(long time) {
-        return stored.stream().takeWhile(entry -> entry.time() < time).count();
+        return retained(stored.stream().takeWhile(entry -> entry.time() < time).count());
     }
 
     void truncate(long end) {

@@ -67,6 +67,18 @@ public final class Retries {
         return found.failed();
     }
 
+    /** Drops each dead letter of a message. */
+    public void drop(Message message) {
+        deadLetters.removeIf(failed -> failed.message().equals(message));
+    }
+
+    /** The retries that a pop has claimed end with the offsets, and the others still arrive. */
+    void forgotten(Topic topic) {
+        waiting.replaceAll(retry -> topic.queues().contains(retry.failed().origin())
+                ? new Retry(retry.failed(), retry.count(), retry.dueAt(), false)
+                : retry);
+    }
+
     /** A topic's retries end with it. Dead letters belong to the group, and stay. */
     void deleted(Topic topic) {
         waiting.removeIf(retry -> topic.queues().contains(retry.failed().origin()));

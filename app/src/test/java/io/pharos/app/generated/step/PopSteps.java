@@ -51,7 +51,7 @@ public final class PopSteps {
             List<Delivery> all = new ArrayList<>();
             List<Delivery> last;
             do {
-                last = client.pop(queueId, max, invisibleMinutes);
+                last = popOnce(max, invisibleMinutes);
                 check(last, max, invisibleMinutes);
                 all.addAll(last);
             } while (!exhausted.isEmpty() && !last.isEmpty());
@@ -62,6 +62,13 @@ public final class PopSteps {
                 new ViewSteps.DescribeGroup(group.name()).run(world);
             }
             return all;
+        }
+
+        /** A pop makes the broker move the retries that waited for pulls. One that does not wait may miss them. */
+        private List<Delivery> popOnce(int max, int invisibleMinutes) {
+            List<Delivery> first = client.pop(queueId, max, invisibleMinutes);
+            world.cluster.settle();
+            return first.isEmpty() && !dueRetries().isEmpty() ? client.pop(queueId, max, invisibleMinutes) : first;
         }
 
         /** The consumer acknowledges a message from a retry topic at once. */

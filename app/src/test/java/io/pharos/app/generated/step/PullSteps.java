@@ -216,6 +216,9 @@ public final class PullSteps {
             for (String broker : world.cluster.running()) {
                 QueueRef queue = new QueueRef(Names.RETRY + group, broker, 0);
                 client.takeOver(queue, false);
+                // A pull makes the broker move the retries that waited for pops.
+                world.tool().read(world.cluster.masterAddress(broker), queue, Long.MAX_VALUE);
+                world.settle();
                 for (List<Delivery> retries = client.pull(queue, 32).deliveries();
                         !retries.isEmpty();
                         retries = client.pull(queue, 32).deliveries()) {

@@ -117,7 +117,7 @@ public final class ViewSteps {
                     placement.queues(),
                     expected.queuesOn(broker).stream()
                             .filter(expected::isRouted)
-                            .map(queue -> new QueueRange(0, queue.end()))
+                            .map(queue -> new QueueRange(queue.first(), queue.end()))
                             .toList());
             for (String replica : world.cluster.readableReplicas(broker)) {
                 for (Queue queue : expected.queuesOn(broker).stream()
@@ -125,7 +125,7 @@ public final class ViewSteps {
                         .toList()) {
                     Rule.SEND.expect(
                             "the messages of " + queue.ref(),
-                            world.tool().read(replica, queue.ref(), 0),
+                            world.tool().read(replica, queue.ref(), queue.first()),
                             queue.messages());
                 }
             }
@@ -181,7 +181,7 @@ public final class ViewSteps {
 
         @Override
         public void check(World world) {
-            long offset = Math.max(0, world.tool().offset(group, queue));
+            long offset = world.model.queue(queue).retained(world.tool().offset(group, queue));
             Rule.LAG.expect(
                     "the offset in " + queue, offset, world.model.group(group).offset(world.model.queue(queue)));
         }

@@ -31,6 +31,7 @@ public final class ClusterApi implements AutoCloseable {
         routes.reportMissing(snapshots.deadGroups::get);
         new OverviewApi(snapshots, reader.clock()).register(routes);
         new TopicApi(reader, writer, snapshots).register(routes);
+        new RepairApi(writer).register(routes);
         new GroupApi(reader, writer, snapshots).register(routes);
         new MessageApi(reader, writer, config).register(routes);
         new BrokerApi(reader, writer, drains).register(routes);

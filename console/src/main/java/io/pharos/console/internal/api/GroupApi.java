@@ -10,11 +10,13 @@ import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.console.internal.http.ApiException;
 import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The routes under {@code /api/groups}, except those for dead letters. */
 final class GroupApi {
@@ -35,7 +37,10 @@ final class GroupApi {
                 "/api/groups/{group}/reset",
                 input -> Routes.report(
                         "preview",
-                        new Partial<>(plan(input.allow("topic", "to")).preview(), List.of())));
+                        new Partial<>(
+                                plan(input.allow("topic", "to", "broker", "queueId", "offset"))
+                                        .preview(),
+                                List.of())));
         routes.change(HandlerType.POST, "/api/groups/{group}/reset", this::reset);
         routes.change(HandlerType.DELETE, "/api/groups/{group}", this::delete);
     }
@@ -65,17 +70,30 @@ final class GroupApi {
     }
 
     private List<Outcome> reset(Input input) {
-        OffsetReset reset = plan(input.allow("topic", "to", "previewed"));
+        OffsetReset reset = plan(input.allow("topic", "to", "broker", "queueId", "offset", "previewed"));
         return input.has("previewed") ? reset.applyWithin(input.offsets("previewed")) : reset.apply();
     }
 
     private OffsetReset plan(Input input) {
         String topic = input.required("topic");
-        Instant time = switch (input.required("to")) {
+        Integer queueId = input.integer("queueId", 0, Integer.MAX_VALUE);
+        Long offset = input.offset("offset");
+        if (input.has("offset") && (offset == null || queueId == null || input.has("to"))) {
+            throw ApiException.invalid("offset", "give either to, or queueId and offset");
+        }
+        Instant time = offset != null ? null : time(input);
+        OffsetReset.OneQueue queue = queueId == null ? null : new OffsetReset.OneQueue(queueId, offset);
+        Scope scope = new Scope(null, input.list("broker"));
+        return Input.at(
+                offset == null ? "topic" : "offset",
+                () -> new OffsetReset(writer, scope, input.path("group"), topic, time, queue));
+    }
+
+    private static @Nullable Instant time(Input input) {
+        return switch (input.required("to")) {
             case "earliest" -> Instant.EPOCH;
             case "latest" -> null;
             default -> input.time("to");
         };
-        return Input.at("topic", () -> new OffsetReset(writer, Scope.ALL, input.path("group"), topic, time));
     }
 }

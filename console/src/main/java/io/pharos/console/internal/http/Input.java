@@ -154,6 +154,15 @@ public final class Input {
         return value == null ? fallback : value;
     }
 
+    /** An offset in a queue; null if the field is missing. */
+    public @Nullable Long offset(String name) {
+        String text = text(name);
+        if (text != null && !text.strip().matches("\\d{1,18}")) {
+            throw ApiException.invalid(name, name + " must be a whole number from 0");
+        }
+        return text == null ? null : Long.valueOf(text.strip());
+    }
+
     /** False if the field is missing. */
     public boolean flag(String name) {
         String text = text(name);

@@ -8,6 +8,7 @@ import { action, formDialog } from "../ui/dialog.js";
 import { card } from "../ui/parts.js";
 import { emptyState, loaded } from "../ui/states.js";
 import { toast } from "../ui/toast.js";
+import { dropAction } from "./repairs.js";
 
 /**
  * @param {string} group
@@ -47,7 +48,11 @@ export function DeadLetters({ group }) {
             : card(
                   t("Pending dead letters"),
                   resendAction(group),
-                  h(MessageTable, { messages, actions: (message) => resendAction(group, message.offsetId) }),
+                  h(MessageTable, {
+                      messages,
+                      actions: ({ offsetId }) =>
+                          el("span.row-actions", resendAction(group, offsetId), dropAction(group, offsetId)),
+                  }),
                   messages.length === LIMIT && el("div.card-footer", t("Showing the oldest {0}.", LIMIT)),
               ),
     );

@@ -10,6 +10,7 @@ import { banner, emptyState, loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
 import { DeadLetters } from "./dead-letters.js";
 import { groupStatus, memberCount } from "./groups.js";
+import { forgetAction, skipAction } from "./repairs.js";
 import { ResetOffsets } from "./reset.js";
 
 /** @param {string} topic */
@@ -23,6 +24,23 @@ function queueStatus({ stuck, lag }, online) {
     if (stuck) return [badge("bad", t("Stuck")), el("p.muted", stuck)];
     if (lag === 0) return badge("ok", t("Caught up"));
     return online ? badge("info", t("Behind")) : badge("warn", t("No consumer online"));
+}
+
+/**
+ * @param {string} group
+ * @param {Api.Queue} queue
+ */
+function queueActions(group, queue) {
+    /** @param {() => void} onClose */
+    const dialog = (onClose) => h(ResetOffsets, { group, topics: [queue.topic], queue, onClose });
+    // Rows change their places while a dialog is open, which must not then concern another queue.
+    const key = `${queue.topic} ${queue.broker} ${queue.queueId}`;
+    return el(
+        "span.row-actions",
+        { key },
+        action({ label: t("Move"), style: "small", dialog }),
+        queue.lag > 0 && skipAction(group, queue),
+    );
 }
 
 /** @param {Api.Group} group */
@@ -62,6 +80,7 @@ function queues(group) {
                 cell: (queue) => (queue.lag > 0 ? known(queue.ageMillis, duration) : none()),
             },
             { title: t("Status"), class: "status", cell: (queue) => queueStatus(queue, group.members.length > 0) },
+            { title: "", class: "nowrap", cell: (queue) => queueActions(group.name, queue) },
         ]),
     );
 }
@@ -115,6 +134,9 @@ export function Group({ name, tab }) {
     const complete = resource.data?.failures.length === 0;
     const current = resource.data?.group;
     const topics = [...new Set(current?.queues.map(({ topic }) => topic))];
+    const unread = [...(current?.leftTopics.map(({ topic }) => topic) ?? []), ...topics].filter(
+        (topic) => !topic.startsWith("%RETRY%") && !Object.hasOwn(current?.subscriptions ?? {}, topic),
+    );
     const actions = current && [
         deleteAction({
             name,
@@ -122,6 +144,7 @@ export function Group({ name, tab }) {
             path: base,
             list: "/groups",
         }),
+        unread.length > 0 && forgetAction(name, [...new Set(unread)]),
         topics.length > 0 &&
             action({
                 label: t("Reset offsets"),

@@ -36,8 +36,8 @@ function preview(moves) {
     ];
 }
 
-/** @param {Api.Move[]} moves */
-function newOffsets(moves) {
+/** @param {{broker: string, to: number}[]} moves */
+export function newOffsets(moves) {
     const brokers = [...new Set(moves.map((move) => move.broker))];
     return Object.fromEntries(
         brokers.map((name) => [name, moves.filter((move) => move.broker === name).map((move) => move.to)]),
@@ -46,18 +46,24 @@ function newOffsets(moves) {
 
 /**
  * Applies a reset only after its preview has been shown.
- * @param {{group: string, topics: string[], onClose: () => void}} props
+ * @param {{group: string, topics: string[], queue?: Api.Queue, onClose: () => void}} props queue limits it to that one
  */
-export function ResetOffsets({ group, topics, onClose }) {
+export function ResetOffsets({ group, topics, queue, onClose }) {
     const [values, setValues] = useState(
         /** @type {FormValues} */ ({
             topic: topics.find((topic) => !topic.startsWith("%RETRY%")) ?? topics[0],
-            position: "earliest",
+            position: queue ? "offset" : "earliest",
+            offset: String(queue?.offset ?? 0),
             to: toInputValue(Date.now() - HOUR_MILLIS),
         }),
     );
     const target = path`/groups/${group}/reset`;
-    const fields = { topic: values.topic, to: values.position === "time" ? toInstant(values.to) : values.position };
+    const to = values.position === "time" ? toInstant(values.to) : values.position;
+    const fields = {
+        topic: values.topic,
+        ...(queue && { broker: queue.broker, queueId: String(queue.queueId) }),
+        ...(to === "offset" ? { offset: values.offset } : { to }),
+    };
     /** @type {Resource<{preview: Api.Move[], failures: Api.Outcome[]}>} */
     const { data, error } = useResource(withQuery(target, fields));
     const onSubmit = async () => {
@@ -68,6 +74,7 @@ export function ResetOffsets({ group, topics, onClose }) {
         earliest: t("The oldest message"),
         latest: t("The end: skip everything"),
         time: t("A point in time"),
+        ...(queue && { offset: t("An offset") }),
     };
     const problem = error && !(error instanceof ApiError && error.field) && banner("bad", error.message);
     return formDialog(
@@ -93,6 +100,7 @@ export function ResetOffsets({ group, topics, onClose }) {
                 }),
                 field({ name: "position", label: t("Resume at"), options: positions, initial: values.position }),
             ),
+            values.position === "offset" && field({ name: "offset", label: t("New offset"), initial: values.offset }),
             values.position === "time" &&
                 field({
                     name: "to",

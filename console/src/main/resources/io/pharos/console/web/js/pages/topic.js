@@ -10,6 +10,7 @@ import { badge, card, chips, meter, page, permissionBadge, stats, tabs } from ".
 import { loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
 import { LiteTopics } from "./lite-topics.js";
+import { purgeAction } from "./repairs.js";
 import { Route } from "./route.js";
 import { EditTopic, SendMessage } from "./topic-dialogs.js";
 
@@ -89,6 +90,7 @@ export function Topic({ name, tab }) {
             path: base,
             list: "/topics",
         }),
+        purgeAction(name),
         action({
             label: t("Edit"),
             icon: "edit",

@@ -1,0 +1,120 @@
+package io.pharos.admin.internal.group;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.group.GroupAdmin.QueueLag;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.broker.ConsumeStats;
+import io.pharos.protocol.broker.GetConsumeStats;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The lag of groups on one broker, as that broker computes it. For Apache RocketMQ and Pharos 1.0.0 it is derived from the offsets.
+ *
+ * @param owed by group
+ * @param left by group, the queues of the topics that its online members no longer consume
+ */
+record BrokerLag(Map<String, List<QueueLag>> owed, Map<String, List<QueueLag>> left) {
+    static BrokerLag read(BrokerClient broker, GroupState state) {
+        // One request shows whether the broker knows it.
+        String first = state.groups().stream().findFirst().orElse(null);
+        Optional<List<GetGroupLag.Queue>> probe = first == null ? Optional.empty() : broker.lag(first, null);
+        if (probe.isEmpty()) {
+            return new BrokerLag(fromOffsets(broker, state), Map.of());
+        }
+        BrokerLag lag = new BrokerLag(new HashMap<>(), new HashMap<>());
+        broker.client()
+                .map(state.groups(), group -> (group.equals(first) ? probe : broker.lag(group, null)).orElse(List.of()))
+                .forEach((group, queues) -> {
+                    lag.owed.put(group, select(broker, queues, GetGroupLag.State.OWED));
+                    lag.left.put(group, select(broker, queues, GetGroupLag.State.LEFT));
+                });
+        return lag;
+    }
+
+    private static List<QueueLag> select(BrokerClient broker, List<GetGroupLag.Queue> queues, GetGroupLag.State state) {
+        return queues.stream()
+                .filter(queue -> queue.state() == state)
+                .map(queue -> new QueueLag(
+                        queue.topic(),
+                        broker.name(),
+                        queue.queueId(),
+                        queue.offset() < 0 ? null : queue.offset(),
+                        queue.max(),
+                        queue.unconsumed()))
+                .toList();
+    }
+
+    private static Map<String, List<QueueLag>> fromOffsets(BrokerClient broker, GroupState state) {
+        AdminClient client = broker.client();
+        Set<GroupTopic> subscriptions = state.subscriptions();
+        Map<String, TopicConfig> topics =
+                broker.topics(subscriptions.stream().map(GroupTopic::topic).collect(Collectors.toSet()));
+        Map<String, List<QueueRange>> ranges =
+                client.map(topics.keySet(), topic -> broker.ranges(requireNonNull(topics.get(topic))));
+        Map<String, List<QueueLag>> queuesByGroup = new HashMap<>();
+        for (GroupTopic key : subscriptions) {
+            List<QueueRange> queues = ranges.getOrDefault(key.topic(), List.of());
+            for (int queueId = 0; queueId < queues.size(); queueId++) {
+                long offset = state.offsets().get(key.group(), key.topic(), queueId);
+                QueueRange range = queues.get(queueId);
+                queuesByGroup
+                        .computeIfAbsent(key.group(), absent -> new ArrayList<>())
+                        .add(new QueueLag(
+                                key.topic(),
+                                broker.name(),
+                                queueId,
+                                offset < 0 ? null : offset,
+                                range.max(),
+                                range.countFrom(offset)));
+            }
+        }
+        return client.map(
+                queuesByGroup.keySet(),
+                group -> withoutAcknowledged(broker, group, requireNonNull(queuesByGroup.get(group))));
+    }
+
+    /** Pop consumers acknowledge messages after their consumer offset. Only the broker knows how many. */
+    private static List<QueueLag> withoutAcknowledged(BrokerClient broker, String group, List<QueueLag> queues) {
+        String topics = queues.stream()
+                .filter(queue -> queue.offset() != null && queue.lag() > 1)
+                .map(QueueLag::topic)
+                .distinct()
+                .collect(Collectors.joining(";"));
+        if (topics.isEmpty()) {
+            return queues;
+        }
+        Map<MessageQueue, ConsumeStats.Progress> reported;
+        try {
+            reported = broker.read(new GetConsumeStats(group, null, topics), ConsumeStats::decode)
+                    .queues();
+        } catch (AdminException failure) {
+            // The offsets still give an upper bound.
+            return queues;
+        }
+        return queues.stream()
+                .map(queue -> {
+                    ConsumeStats.Progress progress =
+                            reported.get(new MessageQueue(queue.topic(), queue.broker(), queue.queueId()));
+                    long lag = progress == null
+                            ? queue.lag()
+                            : Math.min(queue.lag(), Math.max(0, progress.brokerOffset() - progress.consumerOffset()));
+                    return new QueueLag(
+                            queue.topic(), queue.broker(), queue.queueId(), queue.offset(), queue.maxOffset(), lag);
+                })
+                .toList();
+    }
+}

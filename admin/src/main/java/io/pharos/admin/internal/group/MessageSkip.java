@@ -1,0 +1,65 @@
+package io.pharos.admin.internal.group;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.Repair;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.protocol.internal.group.SkipMessage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Moves a group past the message that blocks it in a queue, and keeps that message as a dead letter. */
+public final class MessageSkip implements Repair {
+    private static final String JOB = "skip a message";
+
+    private final BrokerClient broker;
+    private final SkipMessage request;
+    private final SkipMessage.Skipped message;
+
+    /** Plans to skip the message at an offset; the group's oldest unconsumed one for null. */
+    public MessageSkip(AdminClient client, Scope scope, GroupTopic target, int queueId, @Nullable Long offset) {
+        ResourceNames.checkGroup(target.group());
+        ResourceNames.checkTopic(target.topic());
+        if (queueId < 0 || (offset != null && offset < 0)) {
+            throw AdminException.invalid("the queue and the offset must not be negative");
+        }
+        broker = Scope.requireOne(new TopicAdmin(client).requireOnAllBrokers(scope, target.topic()));
+        SkipMessage dryRun = new SkipMessage(
+                target.group(), target.topic(), queueId, requireNonNullElse(offset, SkipMessage.OLDEST), true);
+        message = AdminClient.decode(
+                broker.name(), broker.callExtension(dryRun, JOB).ext(), SkipMessage.Skipped::from);
+        request = new SkipMessage(target.group(), target.topic(), queueId, message.offset(), false);
+    }
+
+    public SkipMessage.Skipped message() {
+        return message;
+    }
+
+    @Override
+    public List<Effect> preview() {
+        return List.of(new Effect(
+                broker.name(),
+                request.topic(),
+                request.queueId(),
+                message.offset(),
+                message.offset() + 1,
+                1,
+                message.id()));
+    }
+
+    /** Fails if the group has meanwhile consumed the previewed message. */
+    @Override
+    public List<Outcome> apply() {
+        return broker.client().apply(List.of(broker), same -> {
+            broker.callExtension(request, JOB);
+            return "offset " + message.offset() + " skipped and kept as dead letter " + message.id();
+        });
+    }
+}

@@ -1,0 +1,105 @@
+package io.pharos.admin.internal.message;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Repair;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.message.MessageRecord;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Drops chosen dead letters, so that they are neither listed nor resent. */
+public final class DeadLetterDrop implements Repair {
+    private static final String JOB = "drop dead letters";
+
+    private final AdminClient client;
+    private final String group;
+    private final Map<BrokerClient, List<Effect>> letters = new LinkedHashMap<>();
+
+    /** Plans to drop the pending dead letters with these unique keys or offset ids. Throws unless each names one. */
+    public DeadLetterDrop(AdminClient client, String group, Collection<String> ids) {
+        this.client = client;
+        this.group = group;
+        if (ids.isEmpty() || ids.size() > DropDeadLetters.MAX_OFFSETS) {
+            throw AdminException.invalid("give from 1 to " + DropDeadLetters.MAX_OFFSETS + " message ids");
+        }
+        new DeadLetters(client).requireGroup(group);
+        Set<String> wanted = Set.copyOf(ids);
+        Set<String> found = ConcurrentHashMap.newKeySet();
+        Partial<Map<BrokerClient, List<Effect>>> matches =
+                new Discovery(client).query(Scope.ALL, broker -> find(broker, wanted, found));
+        for (String id : ids) {
+            if (!found.contains(id)) {
+                matches.requireComplete();
+                throw AdminException.notFound(
+                        "pending dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+            }
+        }
+        matches.value().forEach((broker, effects) -> {
+            if (!effects.isEmpty()) {
+                broker.callExtension(new DropDeadLetters(group, 0, List.of()), JOB);
+                letters.put(broker, effects);
+            }
+        });
+    }
+
+    private List<Effect> find(BrokerClient broker, Set<String> wanted, Set<String> found) {
+        List<Effect> effects = new ArrayList<>();
+        for (QueueCursor cursor : new DeadLetters(client).cursors(broker, group, false)) {
+            while (cursor.hasNext()) {
+                for (MessageRecord record : cursor.next()) {
+                    String id = StoredMessage.idOf(record);
+                    List<String> matched = Stream.of(id, StoredMessage.offsetIdOf(record))
+                            .filter(wanted::contains)
+                            .toList();
+                    if (!matched.isEmpty()) {
+                        found.addAll(matched);
+                        effects.add(new Effect(
+                                broker.name(),
+                                record.topic(),
+                                record.queueId(),
+                                record.queueOffset(),
+                                record.queueOffset() + 1,
+                                1,
+                                id));
+                    }
+                }
+            }
+        }
+        return effects;
+    }
+
+    @Override
+    public List<Effect> preview() {
+        return letters.values().stream().flatMap(List::stream).toList();
+    }
+
+    @Override
+    public List<Outcome> apply() {
+        return client.apply(letters.keySet(), broker -> {
+            List<Effect> effects = requireNonNull(letters.get(broker));
+            for (int first = 0; first < effects.size(); first += DropDeadLetters.MAX_OFFSETS) {
+                effects.subList(first, Math.min(effects.size(), first + DropDeadLetters.MAX_OFFSETS)).stream()
+                        .collect(Collectors.groupingBy(
+                                Effect::queueId, Collectors.mapping(Effect::from, Collectors.toList())))
+                        .forEach((queueId, offsets) ->
+                                broker.callExtension(new DropDeadLetters(group, queueId, offsets), JOB));
+            }
+            return effects.size() + " dropped";
+        });
+    }
+}

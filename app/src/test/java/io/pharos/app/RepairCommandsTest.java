@@ -1,0 +1,289 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.AdminFailure;
+import io.pharos.admin.PharosAdmin;
+import io.pharos.admin.Plan;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.PopConsumer;
+import io.pharos.client.consumer.PoppedMessage;
+import io.pharos.client.consumer.PushConsumer;
+import io.pharos.protocol.broker.ConsumeStats;
+import io.pharos.protocol.broker.GetConsumeStats;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.suite.internal.Tags;
+import io.pharos.testkit.TestPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of docs/operations/repairs.md, and the views of lag, with real consumers. */
+@Tag(Tags.INTEGRATION)
+@SuppressWarnings("try") // A consumer only has to run during its block.
+class RepairCommandsTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private static TestCluster cluster;
+    private static BrokerClient a;
+    private static BrokerClient b;
+    private static int metricsPort;
+    private static PharosClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory, 1);
+        metricsPort = TestPorts.reserve();
+        a = cluster.startBroker("a", "metricsPort=" + metricsPort, "messageDelayLevel=1s 1s 1s");
+        b = cluster.startBroker("b");
+        client = PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private static List<MessageId> fill(BrokerClient broker, String topic, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> TestCluster.send(broker, topic, "m" + i, "UNIQ_KEY=" + topic + broker + i))
+                .toList();
+    }
+
+    private static void commit(BrokerClient broker, String group, String topic, long offset) {
+        broker.putGroup(GroupConfig.of(group));
+        broker.commit(group, topic, 0, offset);
+    }
+
+    /** The lag on broker a, which must be the same in the metrics, in Apache RocketMQ's statistics and in the command. */
+    private static void assertLag(String group, long expected) {
+        await().untilAsserted(() -> {
+            assertThat(cluster.ok("group describe " + group + " -b a")).contains(", lag " + expected + "\n");
+            assertThat(a.read(new GetConsumeStats(group, null, null), ConsumeStats::decode)
+                            .lag())
+                    .isEqualTo(expected);
+            try (InputStream metrics = URI.create("http://127.0.0.1:" + metricsPort + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                                .lines()
+                                .filter(line -> line.startsWith("rocketmq_consumer_lag_messages{")
+                                        && line.contains("consumer_group=\"" + group + "\""))
+                                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                                .sum())
+                        .isEqualTo((double) expected);
+            }
+        });
+    }
+
+    @Test
+    void purgeAsksFirstAndKeepsTheTopicAndItsConsumers() {
+        cluster.ok("topic create logs -q 1 --dedup 10m");
+        fill(a, "logs", 3);
+        fill(b, "logs", 2);
+        commit(a, "archive", "logs", 1);
+
+        assertThat(cluster.ok("topic purge logs --dry-run"))
+                .contains("a logs 0 0 3 3", "b logs 0 0 2 2", "removes 5 messages");
+        assertThat(cluster.ok("topic purge logs --before 1h --dry-run")).contains("removes 0 messages stored before");
+        assertThat(cluster.expect(2, "topic purge logs").err()).contains("add --yes");
+        assertThat(cluster.runOnTerminal("topic purge logs", "n\n").err()).contains("nothing was changed");
+        assertThat(cluster.expect(2, "topic purge logs --before 2999-01-01T00:00:00Z -y")
+                        .err())
+                .contains("in the future");
+        assertThat(cluster.fails("topic purge SCHEDULE_TOPIC_XXXX -y")).contains("cannot be purged");
+        assertLag("archive", 2);
+
+        assertThat(cluster.ok("topic purge logs -y")).contains("a ok 3 messages purged", "b ok 2 messages purged");
+
+        assertLag("archive", 0);
+        TestCluster.send(a, "logs", "new");
+        assertThat(cluster.ok("topic describe logs")).contains("dedup.window=10m", "archive");
+        List<String> seen = new CopyOnWriteArrayList<>();
+        try (PushConsumer consumer =
+                client.consumer("archive").subscribe("logs").listen(message -> seen.add(message.text()))) {
+            await().untilAsserted(() -> assertThat(seen).containsExactly("new"));
+        }
+    }
+
+    @Test
+    void resetMovesOnlyTheNamedQueue() {
+        cluster.ok("topic create clicks -q 1");
+        fill(a, "clicks", 5);
+        fill(b, "clicks", 5);
+        commit(a, "stats", "clicks", 5);
+        commit(b, "stats", "clicks", 5);
+        String reset = "group reset stats -t clicks -y ";
+
+        assertThat(cluster.expect(2, reset + "--queue 0 --offset 2").err()).contains("choose one with --broker");
+        assertThat(cluster.expect(2, reset + "-b a --offset 2").err()).contains("--queue and --offset");
+        assertThat(cluster.expect(2, reset + "-b a --queue 0 --offset 6").err()).contains("from 0 to 5");
+        assertThat(cluster.expect(2, reset + "-b a --queue 1 --to earliest").err())
+                .contains("has no queue 1");
+        assertThat(cluster.ok(reset + "-b a --queue 0 --offset 2")).contains("redelivers 3 messages");
+
+        assertThat(a.offsets().get("stats", "clicks", 0)).isEqualTo(2);
+        assertThat(b.offsets().get("stats", "clicks", 0)).isEqualTo(5);
+    }
+
+    @Test
+    void skipFreesAnOrderedListenerWhoseBufferIsFull() {
+        cluster.ok("topic create payments -q 1 -b a");
+        TestCluster.send(a, "payments", "poison", "UNIQ_KEY=poison");
+        List<String> rest =
+                IntStream.range(0, 12).mapToObj(i -> i + "x".repeat(20_000)).toList();
+        rest.forEach(body -> TestCluster.send(a, "payments", body));
+        AtomicInteger failures = new AtomicInteger();
+        List<String> seen = new CopyOnWriteArrayList<>();
+        ConsumerBuilder ledger = client.consumer("ledger")
+                .subscribe("payments")
+                .maxRetries(1_000_000)
+                .prefetchBytes(1)
+                .localRetryDelay(Duration.ofMillis(50));
+        try (PushConsumer consumer = ledger.listenInOrder(message -> {
+            if (message.text().equals("poison")) {
+                throw new IOException("failure " + failures.incrementAndGet());
+            }
+            seen.add(message.text());
+        })) {
+            await().until(() -> failures.get() > 1);
+            assertThat(cluster.fails("group skip ledger -t payments --queue 0 --offset 1 -y"))
+                    .contains("waits for offset 0");
+
+            assertThat(cluster.ok("group skip ledger -t payments --queue 0 -y")).contains("kept as dead letter poison");
+
+            await().untilAsserted(() -> assertThat(seen).isEqualTo(rest));
+            assertLag("ledger", 0);
+        }
+        assertThat(cluster.ok("dlq list ledger")).contains("poison");
+        assertThat(cluster.fails("group skip ledger -t payments --queue 0 -y")).contains("has consumed all messages");
+    }
+
+    @Test
+    void skipEndsOneReceiptAndTheResentLetterReachesThePops() {
+        cluster.ok("topic create jobs -q 1 -b a");
+        fill(a, "jobs", 3);
+        try (PopConsumer consumer = client.consumer("workers").subscribe("jobs").startPopping()) {
+            List<PoppedMessage> held = consumer.receive(3, LONG.multipliedBy(5), LONG);
+            consumer.ack(held.get(2));
+            assertLag("workers", 2);
+
+            cluster.ok("group skip workers -t jobs --queue 0 -y");
+
+            assertLag("workers", 1);
+            consumer.ack(held.get(1));
+            cluster.ok("dlq resend workers -y");
+            assertLag("workers", 1);
+            PoppedMessage again = consumer.receive(3, LONG, LONG).get(0);
+            assertThat(again.message().text()).isEqualTo("m0");
+            consumer.ack(again);
+            assertLag("workers", 0);
+        }
+    }
+
+    @Test
+    void droppedLettersAreNeitherCountedNorResent() {
+        cluster.ok("topic create mails -q 1");
+        cluster.ok("group create mailer");
+        fill(a, "mails", 3).forEach(id -> TestCluster.sendBack(a, "mailer", id, -1));
+        fill(b, "mails", 1).forEach(id -> TestCluster.sendBack(b, "mailer", id, -1));
+
+        assertThat(cluster.fails("dlq drop mailer --id mailsa1 --id nothing -y"))
+                .contains("'nothing' does not exist");
+        assertThat(cluster.ok("dlq drop mailer --id mailsa1 --dry-run")).contains("a %DLQ%mailer 0 1 mailsa1");
+        assertThat(cluster.ok("dlq list")).contains("mailer a 3 3", "mailer b 1 1");
+
+        assertThat(cluster.ok("dlq drop mailer --id mailsa1,mailsb0 -y")).contains("a ok 1 dropped", "b ok 1 dropped");
+
+        assertThat(cluster.ok("dlq list")).contains("mailer a 2 2", "mailer b 0 0");
+        assertThat(cluster.fails("dlq resend mailer --id mailsa1 -y")).contains("does not exist");
+        assertThat(cluster.ok("dlq resend mailer -y")).contains("a ok 2 resent", "b ok 0 resent");
+        assertThat(TestCluster.read(a, "%RETRY%mailer", 0))
+                .map(record -> StandardCharsets.UTF_8.decode(record.body()).toString())
+                .containsExactly("m0", "m2");
+        assertLag("mailer", 2);
+    }
+
+    @Test
+    void topicThatAnOnlineGroupHasLeftIsReportedUntilItIsForgotten() {
+        cluster.ok("topic create old -q 1 -b a");
+        cluster.ok("topic create current -q 1 -b a");
+        fill(a, "old", 5);
+        commit(a, "mover", "old", 1);
+        assertLag("mover", 4);
+
+        try (PushConsumer consumer =
+                client.consumer("mover").subscribe("current").listen(message -> {})) {
+            assertLag("mover", 0);
+            assertThat(cluster.run("doctor").out())
+                    .contains("left_topic", "its 4 unconsumed", "pharos group forget mover -t old");
+            assertThat(cluster.fails("group forget mover -t current -y")).contains("still consumes");
+
+            assertThat(cluster.ok("group forget mover -t old -y")).contains("gives up 4 unconsumed", "offsets removed");
+
+            assertThat(cluster.run("doctor").out()).doesNotContain("left_topic");
+        }
+        assertLag("mover", 0);
+    }
+
+    @Test
+    void messageOfADeletedTopicGetsNoRetry() {
+        cluster.ok("topic create shortlived -q 1 -b a");
+        MessageId id = fill(a, "shortlived", 1).get(0);
+        cluster.ok("topic delete shortlived -y");
+        cluster.ok("topic create shortlived -q 1 -b a");
+
+        TestCluster.sendBack(a, "latecomer", id, 0);
+
+        assertThat(a.topics()).doesNotContainKey("%RETRY%latecomer");
+    }
+
+    @Test
+    void plansOfTheLibraryChangeNothingUntilTheyAreApplied() {
+        cluster.ok("topic create events -q 1 -b a");
+        fill(a, "events", 4);
+        commit(a, "audit", "events", 3);
+        try (PharosAdmin admin =
+                PharosAdmin.builder(cluster.addresses()).requestTimeout(LONG).connect()) {
+            Plan reset = admin.groups().planReset("audit", "events", "a", 0, 1);
+            assertThat(reset.effects()).containsExactly(new Plan.Effect("events", "a", 0, 3, 1, 2, Optional.empty()));
+            reset.apply();
+
+            Plan skip = admin.groups().planSkip("audit", "events", "a", 0);
+            assertThat(skip.effects().get(0).messageId()).hasValue("eventsa1");
+            skip.apply();
+            assertThatThrownBy(skip::apply).isInstanceOf(AdminFailure.class).hasMessageContaining("waits for offset 2");
+            admin.groups().planDropDeadLetters("audit", List.of("eventsa1")).apply();
+            assertThat(cluster.ok("dlq list")).contains("audit a 0 0");
+
+            Plan purge = admin.topics().planPurge("events");
+            TestCluster.send(a, "events", "after the preview");
+            assertThat(purge.messages()).isEqualTo(4);
+            assertThat(admin.groups().describe("audit").lag()).hasValue(3);
+            purge.apply();
+            assertThat(admin.groups().describe("audit").lag()).hasValue(1);
+
+            admin.groups().planForget("audit", "events").apply();
+            assertThat(admin.groups().describe("audit").offsets()).isEmpty();
+        }
+    }
+}

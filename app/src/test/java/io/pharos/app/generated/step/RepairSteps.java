@@ -1,0 +1,168 @@
+package io.pharos.app.generated.step;
+
+import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.MessageSkip;
+import io.pharos.admin.internal.group.OffsetReset;
+import io.pharos.admin.internal.group.TopicForgetting;
+import io.pharos.admin.internal.message.DeadLetterDrop;
+import io.pharos.admin.internal.topic.TopicPurge;
+import io.pharos.app.generated.client.Messages;
+import io.pharos.app.generated.model.Group;
+import io.pharos.app.generated.model.Message;
+import io.pharos.app.generated.model.Model;
+import io.pharos.app.generated.model.Queue;
+import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Rule;
+import io.pharos.app.generated.model.Topic;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+/** What somebody on call does to messages. Each step checks the preview, and then applies it. */
+public final class RepairSteps {
+    private RepairSteps() {}
+
+    private static Scope brokerOf(QueueRef queue) {
+        return new Scope(null, List.of(queue.broker()));
+    }
+
+    /** {@code pharos topic purge}, while the consumers run. */
+    public record Purge(String topic, boolean keepsTwoMinutes) implements Step {
+        @Override
+        public String sentence() {
+            return "Purge " + topic + (keepsTwoMinutes ? " up to two minutes ago" : "");
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasTopic(topic) && world.areAllUp();
+        }
+
+        @Override
+        public void run(World world) {
+            long time = keepsTwoMinutes ? world.model.now() - Model.minutes(2) : Long.MAX_VALUE;
+            List<Queue> queues = world.model.topic(topic).queues();
+            TopicPurge purge = new TopicPurge(
+                    world.admin(), Scope.ALL, topic, keepsTwoMinutes ? Instant.ofEpochMilli(time) : null);
+            Rule.REPAIR.expect(
+                    "the purged messages",
+                    purge.messages(),
+                    queues.stream()
+                            .mapToLong(queue -> queue.offsetAt(time) - queue.first())
+                            .sum());
+            World.succeed(purge.apply());
+            queues.forEach(queue -> world.model.purge(queue, queue.offsetAt(time)));
+        }
+    }
+
+    /** {@code pharos group reset --queue --offset}, at a share of the queue's messages. */
+    public record ResetQueue(String group, QueueRef queue, int percent) implements Step.InQueue {
+        @Override
+        public String sentence() {
+            return "Reset " + group + " to " + percent + "% of " + queue;
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group) && world.isRouted(queue);
+        }
+
+        @Override
+        public void run(World world) {
+            Queue target = world.model.queue(queue);
+            long offset = target.first() + (target.end() - target.first()) * percent / 100;
+            OffsetReset.OneQueue only = new OffsetReset.OneQueue(queue.id(), offset);
+            World.succeed(new OffsetReset(world.admin(), brokerOf(queue), group, queue.topic(), null, only).apply());
+            world.model.group(group).reset(target, offset, world.model.now());
+        }
+    }
+
+    /** {@code pharos group skip}, while the consumers run. */
+    public record Skip(String group, QueueRef queue) implements Step.InQueue {
+        @Override
+        public String sentence() {
+            return "Make " + group + " skip its oldest message in " + queue;
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group)
+                    && world.isRouted(queue)
+                    && world.model.group(group).position(world.model.queue(queue)) != null
+                    && world.model.group(group).lag(world.model.queue(queue)) > 0;
+        }
+
+        @Override
+        public void run(World world) {
+            MessageSkip skip = new MessageSkip(
+                    world.admin(), brokerOf(queue), new GroupTopic(group, queue.topic()), queue.id(), null);
+            World.succeed(skip.apply());
+            Message skipped = world.model.group(group).skip(world.model.queue(queue), world.model.now());
+            world.note(skipped);
+            Rule.REPAIR.expect("the skipped message", skip.message().id(), Messages.idOf(skipped));
+            new ViewSteps.ListDeadLetters(group).run(world);
+        }
+    }
+
+    /** {@code pharos dlq drop}. */
+    public record DropLetter(String group, int age) implements Step {
+        @Override
+        public String sentence() {
+            return "Drop " + Picks.text(age, "dead letter") + " of " + group;
+        }
+
+        private List<Message> letters(World world) {
+            return world.model.group(group).retries().deadLetters(world::isUp);
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group) && world.areAllUp() && !letters(world).isEmpty();
+        }
+
+        @Override
+        public void run(World world) {
+            Message letter = Picks.pick(letters(world), age);
+            world.note(letter);
+            DeadLetterDrop drop = new DeadLetterDrop(world.admin(), group, List.of(Messages.idOf(letter)));
+            Rule.REPAIR.expect(
+                    "the dropped letters", drop.messages(), (long) Collections.frequency(letters(world), letter));
+            World.succeed(drop.apply());
+            world.model.group(group).retries().drop(letter);
+            new ViewSteps.ListDeadLetters(group).run(world);
+        }
+    }
+
+    /** {@code pharos group forget}. */
+    public record Forget(String group, String topic) implements Step {
+        @Override
+        public String sentence() {
+            return "Stop the consumers of " + group + ", and make it forget " + topic;
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group)
+                    && world.hasTopic(topic)
+                    && world.areAllUp()
+                    && world.model.topic(topic).queues().stream()
+                            .map(world.model.group(group)::position)
+                            .noneMatch(position -> position != null && position.isHeld(world.model.now()));
+        }
+
+        @Override
+        public void run(World world) {
+            Group reader = world.model.group(group);
+            Topic left = world.model.topic(topic);
+            world.stopMembers(reader);
+            World.succeed(new TopicForgetting(world.admin(), Scope.ALL, new GroupTopic(group, topic)).apply());
+            reader.forget(left);
+            world.eventually(() -> Rule.REPAIR.check(
+                    World.complete(new GroupAdmin(world.admin()).describe(Scope.ALL, group)).queues().stream()
+                            .noneMatch(queue -> queue.topic().equals(topic)),
+                    () -> "the group still has offsets in " + topic));
+        }
+    }
+}
