@@ -4,6 +4,7 @@ import static io.pharos.interop.admin.Fixtures.send;
 import static io.pharos.interop.admin.Fixtures.succeeds;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.PharosAdmin;
@@ -148,6 +149,29 @@ abstract class ApacheBrokerCases {
         admin.topics().delete(topic);
         assertThat(admin.groups().list()).doesNotContain("billing");
         assertThat(broker.topics()).doesNotContainKey(topic);
+    }
+
+    @Test
+    void onlyTheResetOfTheRepairsIsPossible() {
+        String topic = topic("repairs");
+        admin.groups().create("oncall", 3, Map.of());
+        String id = send(broker, topic, "first", Map.of()).msgId();
+        broker.call(new SendBack(MessageId.parse(id).physicalOffset(), "oncall", -1, null, topic, false, 3));
+        await().until(() -> bodies(new DeadLetters(client).list("oncall", 9)).size() == 1);
+
+        admin.groups().planReset("oncall", topic, "apache", 0, 1).apply();
+
+        assertThat(broker.offsets().get("oncall", topic, 0)).isEqualTo(1);
+        for (Runnable repair : List.<Runnable>of(
+                () -> admin.topics().planPurge(topic),
+                () -> admin.groups().planSkip("oncall", topic, "apache", 0),
+                () -> admin.groups().planDropDeadLetters("oncall", List.of("first")),
+                () -> admin.groups().planForget("oncall", topic))) {
+            assertThatThrownBy(repair::run)
+                    .hasMessageContainingAll("broker apache cannot", "it runs Apache RocketMQ or Pharos 1.0.0");
+        }
+        admin.groups().delete("oncall");
+        admin.topics().delete(topic);
     }
 
     @Test
