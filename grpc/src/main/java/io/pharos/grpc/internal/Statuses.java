@@ -90,7 +90,8 @@ final class Statuses {
             case ResponseCode.FLUSH_DISK_TIMEOUT -> Code.MASTER_PERSISTENCE_TIMEOUT;
             case ResponseCode.SLAVE_NOT_AVAILABLE -> Code.HA_NOT_AVAILABLE;
             case ResponseCode.FLUSH_SLAVE_TIMEOUT -> Code.SLAVE_PERSISTENCE_TIMEOUT;
-            case ResponseCode.MESSAGE_ILLEGAL, ResponseCode.INVALID_PARAMETER -> Code.BAD_REQUEST;
+            case ResponseCode.MESSAGE_ILLEGAL, ResponseCode.INVALID_PARAMETER, ResponseCode.ILLEGAL_OPERATION ->
+                Code.BAD_REQUEST;
             case ResponseCode.NO_PERMISSION -> Code.FORBIDDEN;
             case ResponseCode.TOPIC_NOT_EXIST -> Code.TOPIC_NOT_FOUND;
             case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> Code.CONSUMER_GROUP_NOT_FOUND;
