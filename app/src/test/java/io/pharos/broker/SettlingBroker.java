@@ -1,11 +1,16 @@
 package io.pharos.broker;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.tier.internal.feature.TierFeature;
+import io.pharos.grpc.internal.GrpcPort;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +58,37 @@ public final class SettlingBroker implements AutoCloseable {
             }
             LockSupport.parkNanos(100_000);
         }
+    }
+
+    /** Expires the messages of topics with a retention of their own. */
+    public void expire() {
+        settle();
+        join(broker.features().feature(RetentionFeature.class).runDue());
+        settle();
+    }
+
+    /** Uploads the log to the second tier, and writes the snapshot without which no segment could be deleted. */
+    public void upload() {
+        settle();
+        join(broker.features().feature(TierFeature.class).runNow());
+        settle();
+        betweenSnapshots(() -> {
+            try {
+                storage.state().snapshots().write();
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        });
+    }
+
+    /** Scans for queues that no consumer pulls. */
+    public void scanForStuckQueues() {
+        join(CompletableFuture.runAsync(
+                broker.features().feature(ClientsFeature.class).stuck()::look, threads.timer()));
+    }
+
+    public void serveGrpc(int port) throws IOException {
+        GrpcPort.open(broker.core(), port);
     }
 
     /** Runs a task while no snapshot of the state is being written. */

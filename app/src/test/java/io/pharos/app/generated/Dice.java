@@ -4,8 +4,10 @@ import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
+import io.pharos.app.generated.step.LiteSteps;
 import io.pharos.app.generated.step.World;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** The random choices of one program. It prefers one topic, group and queue, so that its steps meet there. */
@@ -14,6 +16,7 @@ final class Dice {
     private final Topology topology;
     private final int focusPercent;
     private final int secondMemberPercent;
+    private final Set<Feature> features;
     private QueueRef queue;
     private String group;
 
@@ -22,7 +25,12 @@ final class Dice {
         this.topology = topology;
         focusPercent = oneOf(30, 70, 95);
         secondMemberPercent = oneOf(0, 20, 50);
+        features = Feature.draw(this, topology);
         chooseNames();
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
     }
 
     /** Chooses the queue and the group of the next steps. */
@@ -76,6 +84,10 @@ final class Dice {
         return queue;
     }
 
+    String liteName() {
+        return LiteSteps.NAMES.get(World.TOPICS.indexOf(topic()));
+    }
+
     int member() {
         return chance(secondMemberPercent) ? 2 : 1;
     }
@@ -89,7 +101,13 @@ final class Dice {
     }
 
     Topic.Settings topicSettings() {
-        return new Topic.Settings(between(2, 4), chance(30), oneOf(0, 0, 3, 10));
+        boolean priority = has(Feature.PRIORITIES) && chance(70);
+        return new Topic.Settings(
+                between(2, 4),
+                !priority && chance(30),
+                has(Feature.DEDUPLICATION) ? oneOf(0, 3, 10) : 0,
+                priority,
+                has(Feature.RETENTION) ? oneOf(0, 1, 1, 2) : 0);
     }
 
     Group.Application application() {

@@ -42,7 +42,7 @@ class EngineTest {
         for (Topology topology : Topology.values()) {
             PairCoverage pairs = new PairCoverage(topology);
             assertThat(pairs.unmet()).isNotEmpty();
-            for (long seed = 0; seed < 2_000 && !pairs.unmet().isEmpty(); seed++) {
+            for (long seed = 0; seed < 20_000 && !pairs.unmet().isEmpty(); seed++) {
                 pairs.add(new History(
                         topology,
                         new Model(0),

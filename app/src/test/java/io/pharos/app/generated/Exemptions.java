@@ -34,8 +34,8 @@ final class Exemptions {
                     UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST REGISTER_TOPIC_IN_NAMESRV
                     """),
             entry("Further views of topics and messages", """
-                    GET_MIN_OFFSET GET_EARLIEST_MSG_STORETIME VIEW_MESSAGE_BY_ID QUERY_CONSUME_QUEUE GET_TOPIC_CONFIG
-                    GET_DEDUP_WINDOW TRACE_MESSAGE
+                    GET_EARLIEST_MSG_STORETIME VIEW_MESSAGE_BY_ID QUERY_CONSUME_QUEUE GET_TOPIC_CONFIG
+                    GET_DEDUP_WINDOW
                     """),
             entry("Further views of groups", """
                     QUERY_TOPIC_CONSUME_BY_WHO QUERY_CONSUME_TIME_SPAN QUERY_CORRECTION_OFFSET
@@ -56,31 +56,32 @@ final class Exemptions {
             entry("Transaction checks", "CHECK_TRANSACTION_STATE RESUME_CHECK_HALF_MESSAGE"),
             entry("Replies", "SEND_REPLY_MESSAGE SEND_REPLY_MESSAGE_V2 PUSH_REPLY_MESSAGE_TO_CLIENT"),
             entry("Changes of settings", """
-                    UPDATE_BROKER_CONFIG UPDATE_NAMESRV_CONFIG PUT_KV_CONFIG GET_KV_CONFIG DELETE_KV_CONFIG
+                    UPDATE_NAMESRV_CONFIG PUT_KV_CONFIG GET_KV_CONFIG DELETE_KV_CONFIG
                     GET_KVLIST_BY_NAMESPACE
                     """),
             entry("Drains and fences", """
                     SKIP_DELAYED_MESSAGES LIST_TIMERS REMOVE_TIMERS SET_FENCE LIFT_FENCE LIST_FENCES
                     WIPE_WRITE_PERM_OF_BROKER ADD_WRITE_PERM_OF_BROKER
                     """),
-            entry("Retention and the second tier", """
-                    CLEAN_EXPIRED_CONSUMEQUEUE CLEAN_UNUSED_TOPIC DELETE_EXPIRED_COMMITLOG GET_STORAGE_STATUS
-                    VERIFY_TIER
+            entry("Cleaning by mqadmin", """
+                    CLEAN_EXPIRED_CONSUMEQUEUE CLEAN_UNUSED_TOPIC
                     """),
-            entry("Quotas", """
-                    SET_QUOTA DELETE_QUOTA LIST_QUOTAS UPDATE_COLD_DATA_FLOW_CTR_CONFIG
+            entry("Cold data limits of mqadmin", """
+                    UPDATE_COLD_DATA_FLOW_CTR_CONFIG
                     REMOVE_COLD_DATA_FLOW_CTR_CONFIG GET_COLD_DATA_FLOW_CTR_INFO
                     """),
-            entry("gRPC", "GRPC_ROUTE_CALL GRPC_PRODUCER_CALL GRPC_CONSUMER_CALL FORWARD_REQUEST"),
-            entry("Lite topics", """
-                    POP_LITE_MESSAGE AWAIT_LITE_MESSAGE LITE_SUBSCRIPTION_CTL NOTIFY_UNSUBSCRIBE_LITE
+            entry(
+                    "gRPC routes, and calls that one broker forwards to another",
+                    "GRPC_ROUTE_CALL GRPC_PRODUCER_CALL GRPC_CONSUMER_CALL FORWARD_REQUEST"),
+            entry("Long polls, notifications and mqadmin's views of lite topics", """
+                    AWAIT_LITE_MESSAGE NOTIFY_UNSUBSCRIBE_LITE
                     GET_BROKER_LITE_INFO GET_PARENT_TOPIC_INFO GET_LITE_TOPIC_INFO GET_LITE_CLIENT_INFO
-                    GET_LITE_GROUP_INFO TRIGGER_LITE_DISPATCH LIST_LITE_TOPICS RESET_LITE_OFFSET
+                    GET_LITE_GROUP_INFO TRIGGER_LITE_DISPATCH
                     """),
-            entry("Users and rights", """
-                    AUTH_CREATE_USER AUTH_UPDATE_USER AUTH_DELETE_USER AUTH_GET_USER AUTH_LIST_USER AUTH_CREATE_ACL
-                    AUTH_UPDATE_ACL AUTH_DELETE_ACL AUTH_GET_ACL AUTH_LIST_ACL LIST_USERS ADD_USER ROTATE_SECRET
-                    CHECK_ACCESS LIST_DENIALS AUTHORIZE_CHANGE UPDATE_AND_GET_GROUP_FORBIDDEN
+            entry("Further requests about users and rights", """
+                    AUTH_CREATE_USER AUTH_GET_USER AUTH_LIST_USER
+                    AUTH_UPDATE_ACL AUTH_GET_ACL AUTH_LIST_ACL
+                    LIST_DENIALS AUTHORIZE_CHANGE UPDATE_AND_GET_GROUP_FORBIDDEN
                     """),
             entry("The messages that a lost region has saved", "REMOVE_STANDBY READ_SAVED_TAIL DELETE_SAVED_TAIL"));
 
@@ -89,7 +90,7 @@ final class Exemptions {
 
     /** These are gaps. */
     static final Map<String, String> ATTRIBUTES_WITHOUT_A_STEP_YET =
-            Map.of("Priority and lite topics", "message.type lite.topic.expiration", "Retention", "reserve.time");
+            Map.of("The expiry of lite topics", "lite.topic.expiration");
 
     private Exemptions() {}
 

@@ -1,5 +1,6 @@
 package io.pharos.app.generated;
 
+import io.pharos.app.generated.cluster.Topology;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -17,7 +18,13 @@ enum Feature {
     TOPIC_CHANGES(60),
     GROUP_CHANGES(30),
     RESTARTS(35),
-    LOSSES(40);
+    LOSSES(40),
+    LITE_TOPICS(20),
+    PRIORITIES(15),
+    RETENTION(20),
+    TIER(15),
+    USERS(15),
+    QUOTAS(15);
 
     private final int percent;
 
@@ -25,12 +32,20 @@ enum Feature {
         this.percent = percent;
     }
 
+    /** Each broker group has its own users and quotas, and the model knows only one set of them. */
+    boolean runsOn(Topology topology) {
+        return topology != Topology.TWO_GROUPS || (this != USERS && this != QUOTAS);
+    }
+
     /** The features of one program. */
-    static Set<Feature> draw(Dice dice) {
+    static Set<Feature> draw(Dice dice, Topology topology) {
         Set<Feature> features = EnumSet.allOf(Feature.class);
-        features.removeIf(feature -> !dice.chance(feature.percent));
+        features.removeIf(feature -> !dice.chance(feature.percent) || !feature.runsOn(topology));
         if (!features.contains(POP)) {
             features.add(PULL);
+        }
+        if (features.contains(PRIORITIES)) {
+            features.add(POP);
         }
         return features;
     }

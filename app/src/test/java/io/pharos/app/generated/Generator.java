@@ -1,16 +1,21 @@
 package io.pharos.app.generated;
 
+import io.pharos.app.generated.client.Clients;
+import io.pharos.app.generated.cluster.Settings;
 import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroup;
+import io.pharos.app.generated.step.GroupSteps.DeleteGroupAsRelease49;
+import io.pharos.app.generated.step.LiteSteps.CreateLite;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.UserSteps.CreateUser;
 import io.pharos.app.generated.step.World;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -20,7 +25,6 @@ final class Generator {
     private static final int STEPS = 150;
 
     private final Dice dice;
-    private final Set<Feature> features;
     private final int chainPercent;
 
     /** Each kind as often as its weight. */
@@ -30,14 +34,15 @@ final class Generator {
 
     private Generator(Topology topology, long seed) {
         dice = new Dice(seed, topology);
-        features = Feature.draw(dice);
         chainPercent = dice.oneOf(20, 50, 80);
         for (StepKind kind : StepKinds.ALL) {
             // Without sends and consumers, or without a topology's own steps, a program would show little.
-            boolean isOwn = topology != Topology.SINGLE && kind.topologies().size() <= 2;
+            boolean isOwn = topology != Topology.SINGLE
+                    && kind.feature() != Feature.LITE_TOPICS
+                    && kind.topologies().size() <= 2;
             boolean isEssential = kind.type() == SendSingly.class || Step.Reading.class.isAssignableFrom(kind.type());
             if (kind.topologies().contains(topology)
-                    && (isOwn || (features.contains(kind.feature()) && (isEssential || dice.chance(70))))) {
+                    && (isOwn || (dice.has(kind.feature()) && (isEssential || dice.chance(70))))) {
                 urn.addAll(Collections.nCopies(kind.weight() * dice.between(1, 3), kind));
             }
         }
@@ -52,12 +57,26 @@ final class Generator {
         Map<String, String> settings = new TreeMap<>(Program.SMALL_FILES);
         settings.put("flushDiskType", dice.chance(10) ? "SYNC_FLUSH" : "ASYNC_FLUSH");
         settings.put("flushConsumerOffsetInterval", Integer.toString(dice.oneOf(200, 5_000)));
+        if (dice.has(Feature.USERS)) {
+            settings.putAll(Settings.USERS);
+        }
+        if (dice.has(Feature.TIER)) {
+            settings.putAll(Settings.TIER);
+        }
         return settings;
     }
 
     private List<Step> steps() {
         World.TOPICS.forEach(topic -> steps.add(StepKinds.createTopic(dice, topic)));
         World.GROUPS.forEach(group -> steps.add(StepKinds.createGroup(dice, group)));
+        steps.add(new UseClient(
+                dice.any(List.of(Clients.Kind.RAW, Clients.Kind.RAW, Clients.Kind.JAVA, Clients.Kind.GRPC))));
+        if (dice.has(Feature.USERS)) {
+            add(kindOf(CreateUser.class));
+        }
+        if (dice.has(Feature.LITE_TOPICS)) {
+            add(kindOf(CreateLite.class));
+        }
         while (steps.size() < STEPS) {
             dice.chooseNames();
             StepKind kind = dice.any(urn);
@@ -82,7 +101,7 @@ final class Generator {
         steps.add(step);
         if (step instanceof DeleteTopic && dice.chance(95)) {
             steps.add(StepKinds.createTopic(dice, step.topic()));
-        } else if (step instanceof DeleteGroup && dice.chance(95)) {
+        } else if ((step instanceof DeleteGroup || step instanceof DeleteGroupAsRelease49) && dice.chance(95)) {
             steps.add(StepKinds.createGroup(dice, step.group()));
         }
     }

@@ -6,12 +6,15 @@ import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.step.Step;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Records which kinds of step have followed each other with the same names, because faults sit where two meet. */
 final class PairCoverage {
     /** After this many programs, a pair that never met is a gap in the generator, and no accident. */
-    private static final int ENOUGH_PROGRAMS = 5_000;
+    private static final int ENOUGH_PROGRAMS = 20_000;
 
     private final Set<List<Class<?>>> unmet = new HashSet<>();
     private final int all;
@@ -19,7 +22,8 @@ final class PairCoverage {
 
     PairCoverage(Topology topology) {
         List<StepKind> kinds = StepKinds.ALL.stream()
-                .filter(kind -> kind.topologies().contains(topology))
+                .filter(kind ->
+                        kind.topologies().contains(topology) && kind.feature().runsOn(topology))
                 .toList();
         kinds.forEach(first -> kinds.forEach(second -> unmet.add(List.of(first.type(), second.type()))));
         all = unmet.size();
@@ -27,13 +31,21 @@ final class PairCoverage {
 
     void add(History history) {
         programs++;
-        List<Step> steps = history.steps();
-        for (int later = 1; later < steps.size(); later++) {
-            Step second = steps.get(later);
-            steps.subList(0, later).stream()
-                    .filter(first -> History.meet(first, second) && !areInOtherQueues(first, second))
-                    .forEach(first -> unmet.remove(List.of(first.getClass(), second.getClass())));
-        }
+        Map<Class<?>, List<Integer>> indexes = IntStream.range(
+                        0, history.steps().size())
+                .boxed()
+                .collect(Collectors.groupingBy(
+                        index -> history.steps().get(index).getClass()));
+        unmet.removeIf(pair -> indexes.keySet().containsAll(pair)
+                && meet(history.steps(), indexes.get(pair.get(0)), indexes.get(pair.get(1))));
+    }
+
+    private static boolean meet(List<Step> steps, List<Integer> firsts, List<Integer> seconds) {
+        return firsts.stream()
+                .anyMatch(first -> seconds.stream()
+                        .anyMatch(second -> first < second
+                                && History.meet(steps.get(first), steps.get(second))
+                                && !areInOtherQueues(steps.get(first), steps.get(second))));
     }
 
     private static boolean areInOtherQueues(Step first, Step second) {

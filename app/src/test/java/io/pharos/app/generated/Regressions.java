@@ -2,16 +2,20 @@ package io.pharos.app.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
+import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.Pop;
+import io.pharos.app.generated.step.ProducerSteps.Recall;
 import io.pharos.app.generated.step.ProducerSteps.SendDelayed;
 import io.pharos.app.generated.step.ProducerSteps.SendHalf;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
@@ -59,6 +63,13 @@ final class Regressions {
                     new SendTimed(QUEUE, 2),
                     new SendDelayed(QUEUE, 1),
                     new ResizeTopic("orders", 1)),
+            "a late recall over gRPC is no server error",
+            program(
+                    Topology.SINGLE,
+                    new UseClient(Clients.Kind.GRPC),
+                    new SendTimed(QUEUE, 1),
+                    new Advance(2),
+                    new Recall(0)),
             "a commit of the current offset keeps the receipts",
             program(
                     Topology.SINGLE,

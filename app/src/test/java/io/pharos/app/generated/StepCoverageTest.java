@@ -51,7 +51,7 @@ class StepCoverageTest {
 
     @Test
     void everyTopicAttributeHasAStepOrAnExemption(@TempDir Path directory) {
-        Set<String> withStep = LongStream.range(0, 50)
+        Set<String> withStep = LongStream.range(0, 200)
                 .mapToObj(seed -> new Dice(seed, Topology.SINGLE).topicSettings())
                 .flatMap(settings -> TopicSteps.attributesOf(settings).keySet().stream())
                 .collect(Collectors.toSet());

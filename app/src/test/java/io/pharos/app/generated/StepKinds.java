@@ -110,7 +110,8 @@ import java.util.stream.Stream;
 
 /** All steps that programs are made of. A feature adds its own here. */
 final class StepKinds {
-    static final List<StepKind> ALL = Stream.of(producers(), consumers(), operators(), repairs(), machines(), views())
+    static final List<StepKind> ALL = Stream.of(
+                    producers(), consumers(), operators(), repairs(), machines(), views(), FeatureKinds.ALL)
             .flatMap(List::stream)
             .toList();
 
@@ -194,10 +195,11 @@ final class StepKinds {
                         .of(POP));
     }
 
-    /** A small pop of all queues would take them in an order that depends on the real time, and could not be replayed. */
+    /** Where the order of the queues is open, the step pops until none is left, so it takes many at once. */
     private static Pop pop(Dice dice) {
-        boolean allQueues = dice.chance(30);
-        return new Pop(dice.group(), dice.queue(), allQueues, allQueues ? 32 : dice.oneOf(1, 3, 32), dice.chance(40));
+        boolean allQueues = dice.chance(45);
+        int max = allQueues && !dice.has(Feature.PRIORITIES) ? 32 : dice.oneOf(1, 3, 32);
+        return new Pop(dice.group(), dice.queue(), allQueues, max, dice.chance(40));
     }
 
     private static WhilePopWaits whilePopWaits(Dice dice) {
@@ -325,7 +327,10 @@ final class StepKinds {
                 kind(StartBroker.class, 10, dice -> new StartBroker("b")).only(Topology.TWO_GROUPS),
                 kind(StopBroker.class, 2, dice -> new StopBroker("b"), UnregisterBroker.SPEC)
                         .only(Topology.TWO_GROUPS),
-                kind(LoseMessages.class, 2, dice -> new LoseMessages(dice.group(), dice.queue(), dice.between(1, 3)))
+                kind(
+                                LoseMessages.class,
+                                2,
+                                dice -> new LoseMessages(dice.group(), dice.queue(), dice.between(1, 3), dice.flip()))
                         .of(LOSSES)
                         .needs(Reading.class)
                         .showsIn(Sending.class, Reading.class, Reading.class)

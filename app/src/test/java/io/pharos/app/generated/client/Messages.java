@@ -13,6 +13,7 @@ import io.pharos.protocol.message.Records;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,11 +26,19 @@ public final class Messages {
 
     private static final int BATCH_MEMBER_BYTES = 22;
 
+    /** Marks a message whose id the client has chosen. */
+    static final String OWN_ID = "ownId";
+
     private Messages() {}
+
+    /** Messages with odd and even numbers have different tags. */
+    public static String tagOf(Message message) {
+        return message.number() % 2 == 0 ? "even" : "odd";
+    }
 
     /** The unique key. */
     public static String idOf(Message message) {
-        return "%032X".formatted(message.number());
+        return "0".repeat(24) + HexFormat.of().withUpperCase().toHexDigits(message.number());
     }
 
     public static String keyOf(Message message) {
@@ -37,8 +46,12 @@ public final class Messages {
     }
 
     public static Message parse(String body) {
-        Rule.SEND.check(body.matches("m\\d+\\.*") && body.endsWith(PADDING), () -> "a body was never sent: " + body);
+        Rule.SEND.check(body.startsWith("m") && body.endsWith(PADDING), () -> "a body was never sent: " + body);
         return new Message(Integer.parseInt(body.substring(1, body.length() - PADDING.length())));
+    }
+
+    static Message parse(byte[] body) {
+        return parse(new String(body, UTF_8));
     }
 
     static byte[] bodyOf(Message message) {
@@ -46,8 +59,13 @@ public final class Messages {
     }
 
     static Map<String, String> propertiesOf(Message message) {
-        return new TreeMap<>(
-                Map.of(MessageProperties.UNIQUE_KEY, idOf(message), MessageProperties.KEYS, keyOf(message)));
+        return new TreeMap<>(Map.of(
+                MessageProperties.UNIQUE_KEY,
+                idOf(message),
+                MessageProperties.KEYS,
+                keyOf(message),
+                MessageProperties.TAGS,
+                tagOf(message)));
     }
 
     static byte[] batchOf(List<Message> messages) {
@@ -74,10 +92,12 @@ public final class Messages {
         List<Delivery> deliveries = new ArrayList<>();
         for (MessageRecord record : Records.of(response.body())) {
             Message message = parse(UTF_8.decode(record.body()).toString());
-            Rule.SEND.expect(
-                    "the id of " + message,
-                    MessageProperties.get(record.properties(), MessageProperties.UNIQUE_KEY),
-                    idOf(message));
+            if (MessageProperties.get(record.properties(), OWN_ID) == null) {
+                Rule.SEND.expect(
+                        "the id of " + message,
+                        MessageProperties.get(record.properties(), MessageProperties.UNIQUE_KEY),
+                        idOf(message));
+            }
             QueueRef queue = new QueueRef(record.topic(), broker, record.queueId());
             deliveries.add(
                     new Delivery(message, queue, record.queueOffset(), record.reconsumeTimes(), handle.apply(record)));

@@ -14,15 +14,12 @@ import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The requests of a consumer that pops from one broker group. */
-public record RawPopConsumer(Wire wire, String group, String topic, String broker) {
-    /** The queue id that stands for all queues. */
-    public static final int ALL_QUEUES = -1;
-
+public record RawPopConsumer(Wire wire, String group, String topic, String broker) implements Popper {
+    @Override
     public List<Delivery> pop(int queueId, int max, int invisibleMinutes) {
         return deliveries(wire.call(broker, request(queueId, max, invisibleMinutes, 0), PopCodes.POLLING_TIMEOUT));
     }
@@ -56,17 +53,13 @@ public record RawPopConsumer(Wire wire, String group, String topic, String broke
                 null);
     }
 
-    /** In the order of their queues, because the queue with which a pop begins depends on the real time. */
     private List<Delivery> deliveries(Command response) {
-        return Messages.deliveries(
-                        broker,
-                        response,
-                        record -> PopMessage.Answer.from(response.ext())
-                                .receipt(record, broker)
-                                .text())
-                .stream()
-                .sorted(Comparator.comparing(delivery -> delivery.queue().toString()))
-                .toList();
+        return Popper.sorted(Messages.deliveries(
+                broker,
+                response,
+                record -> PopMessage.Answer.from(response.ext())
+                        .receipt(record, broker)
+                        .text()));
     }
 
     public List<Delivery> peek(int queueId) {
@@ -74,12 +67,12 @@ public record RawPopConsumer(Wire wire, String group, String topic, String broke
         return Messages.deliveries(broker, wire.call(broker, request, ResponseCode.PULL_NOT_FOUND), record -> "");
     }
 
-    /** Returns whether the broker has accepted the receipt. */
+    @Override
     public boolean acknowledge(Delivery delivery) {
         return accepts(ackOf(delivery));
     }
 
-    /** Returns whether the broker has accepted the receipt. */
+    @Override
     public boolean changeInvisibleTime(Delivery delivery, int minutes, boolean suspend) {
         return accepts(new ChangeInvisibleTime(ackOf(delivery), Model.minutes(minutes), suspend));
     }

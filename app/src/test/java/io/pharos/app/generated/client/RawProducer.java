@@ -9,6 +9,7 @@ import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
@@ -19,13 +20,63 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The requests of a producer. */
-public record RawProducer(Wire wire) {
+public record RawProducer(Wire wire) implements Producer {
     private static final String GROUP = "producers";
 
+    @Override
     public Send.Receipt send(Send send, long now) {
+        return send(send, Map.of(), now);
+    }
+
+    /** Sends a message again as Apache RocketMQ's consumers have received it. */
+    public Send.Receipt requeue(Send send, long now) {
+        return send(send, Map.of("MIN_OFFSET", "0", "MAX_OFFSET", "1"), now);
+    }
+
+    /** Names queue 0, and leaves it to the broker to find the queue of the priority. */
+    public Send.Receipt sendWithPriority(Send send, int priority, long now) {
+        QueueRef first = new QueueRef(send.queue().topic(), send.queue().broker(), 0);
+        return send(
+                new Send(first, send.messages(), Send.Timing.NOW, 0, null),
+                Map.of(Priorities.PROPERTY, Integer.toString(priority)),
+                now);
+    }
+
+    /** Returns whether the broker has refused a body of this size as illegal. */
+    public boolean isTooLarge(QueueRef queue, int bytes, long now) {
+        return wire.call(
+                                queue.broker(),
+                                request(queue, false, 0, Map.of(), new byte[bytes], now),
+                                ResponseCode.MESSAGE_ILLEGAL)
+                        .code()
+                == ResponseCode.MESSAGE_ILLEGAL;
+    }
+
+    private static SendMessage request(
+            QueueRef queue, boolean batch, int sysFlag, Map<String, String> properties, byte[] body, long now) {
+        return new SendMessage(
+                batch ? SendMessage.Form.BATCH : SendMessage.Form.SHORT,
+                GROUP,
+                queue.topic(),
+                "TBW102",
+                1,
+                queue.id(),
+                sysFlag,
+                now,
+                0,
+                MessageProperties.format(properties),
+                0,
+                false,
+                null,
+                batch,
+                ByteBuffer.wrap(body));
+    }
+
+    Send.Receipt send(Send send, Map<String, String> moreProperties, long now) {
         boolean batch = send.messages().size() > 1;
         Message first = send.messages().get(0);
         Map<String, String> properties = batch ? new TreeMap<>() : Messages.propertiesOf(first);
+        properties.putAll(moreProperties);
         properties.putAll(
                 switch (send.timing()) {
                     case NOW -> Map.of();
@@ -37,22 +88,13 @@ public record RawProducer(Wire wire) {
         if (send.idempotencyKey() != null) {
             properties.put("IDEMPOTENCY_KEY", send.idempotencyKey());
         }
-        SendMessage request = new SendMessage(
-                batch ? SendMessage.Form.BATCH : SendMessage.Form.SHORT,
-                GROUP,
-                send.queue().topic(),
-                "TBW102",
-                1,
-                send.queue().id(),
-                send.timing() == Send.Timing.HALF ? SysFlag.PREPARED : 0,
-                now,
-                0,
-                MessageProperties.format(properties),
-                0,
-                false,
-                null,
+        SendMessage request = request(
+                send.queue(),
                 batch,
-                ByteBuffer.wrap(batch ? Messages.batchOf(send.messages()) : Messages.bodyOf(first)));
+                send.timing() == Send.Timing.HALF ? SysFlag.PREPARED : 0,
+                properties,
+                batch ? Messages.batchOf(send.messages()) : Messages.bodyOf(first),
+                now);
         SendMessage.Answer answer = SendMessage.Answer.from(
                 wire.call(send.queue().broker(), request).ext());
         // A replica answers a repeat with its own address in the id, so only the log offsets are kept.
@@ -62,7 +104,7 @@ public record RawProducer(Wire wire) {
         return new Send.Receipt(offsetId, answer.queueId(), answer.queueOffset(), answer.recallHandle());
     }
 
-    /** Returns whether the broker has accepted the recall. */
+    @Override
     public boolean recall(Deferred timer) {
         QueueRef queue = timer.send().queue();
         RecallMessage request =

@@ -5,6 +5,8 @@ import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.SignedRequest;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
@@ -23,9 +25,11 @@ public final class Wire implements AutoCloseable {
     private final Cluster cluster;
     private final RemotingClient client;
     private final Set<String> addresses = new HashSet<>();
+    private Credential credential;
 
     public Wire(Cluster cluster, Scheduler timer) {
         this.cluster = cluster;
+        credential = cluster.credential();
         RemotingClientConfig usual = RemotingClientConfig.DEFAULT;
         RemotingClientConfig config = new RemotingClientConfig(
                 Patience.LONG,
@@ -42,6 +46,11 @@ public final class Wire implements AutoCloseable {
         }
     }
 
+    /** Signs the next requests as another user than the super user. */
+    public void signAs(String user, String secret) {
+        credential = new Credential(user, secret);
+    }
+
     /** A refusal without an effect, after which a client tries again. */
     private static final class Busy extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -51,13 +60,25 @@ public final class Wire implements AutoCloseable {
         }
     }
 
+    /** The broker has refused a request for a missing right. */
+    public static final class Denied extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Denied(String message) {
+            super(message);
+        }
+    }
+
     CompletableFuture<Command> begin(String broker, Request request) {
         return beginAt(cluster.masterAddress(broker), request);
     }
 
     private CompletableFuture<Command> beginAt(String address, Request request) {
         addresses.add(address);
-        return client.call(address, request, Patience.LONG.multipliedBy(2));
+        return client.call(
+                address,
+                credential == null ? request : new SignedRequest(request, credential),
+                Patience.LONG.multipliedBy(2));
     }
 
     /** Returns a response that is a success or has one of these codes. */
@@ -69,6 +90,7 @@ public final class Wire implements AutoCloseable {
         return Patience.retry(failure -> failure instanceof Busy ? Patience.LONG : Duration.ZERO, () -> {
             Command response = beginAt(address, request).join();
             if (response.code() == ResponseCode.SYSTEM_BUSY || response.code() == ResponseCode.SERVICE_NOT_AVAILABLE) {
+                Rule.QUOTA.check(!String.valueOf(response.remark()).contains("quota"), response::remark);
                 throw new Busy(response.remark());
             }
             return checked(request, response, permitted);
@@ -76,6 +98,10 @@ public final class Wire implements AutoCloseable {
     }
 
     static Command checked(Request request, Command response, int... permitted) {
+        if (response.code() == ResponseCode.NO_PERMISSION
+                && IntStream.of(permitted).noneMatch(code -> code == response.code())) {
+            throw new Denied(request.spec().name() + " was denied: " + response.remark());
+        }
         Rule.REQUEST.check(
                 response.code() == ResponseCode.SUCCESS
                         || IntStream.of(permitted).anyMatch(code -> code == response.code()),

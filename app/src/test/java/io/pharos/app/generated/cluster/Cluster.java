@@ -5,7 +5,9 @@ import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.route.ClusterInfo;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -19,6 +21,21 @@ public abstract class Cluster implements AutoCloseable {
 
     public AdminClient admin() {
         return servers.admin();
+    }
+
+    /** That of the super user; null if the brokers have no users. */
+    public Credential credential() {
+        return servers.credential();
+    }
+
+    /** Whether the brokers were started with these {@link Settings}. */
+    public boolean has(Map<String, String> settings) {
+        return servers.has(settings);
+    }
+
+    /** Opens a master's gRPC port if it is not open yet. */
+    public int grpcPort(String broker) {
+        return master(broker).grpcPort();
     }
 
     /** The broker groups that have joined, running or not. */
@@ -42,6 +59,21 @@ public abstract class Cluster implements AutoCloseable {
     /** Brings the background work of all masters to an end. */
     public void settle() {
         servers.nodes().forEach(Node::settle);
+    }
+
+    /** Lets the masters expire the messages of topics with a retention of their own. */
+    public void expire() {
+        running().forEach(broker -> master(broker).broker().expire());
+    }
+
+    /** Uploads a group's log to the second tier. */
+    public void upload(String broker) {
+        master(broker).broker().upload();
+    }
+
+    /** Lets real time pass for a master. */
+    public void idle(String broker, Duration time) {
+        master(broker).idle(time);
     }
 
     /** Stops a group's master, cleanly or as {@code kill -9} would, and starts it again. */

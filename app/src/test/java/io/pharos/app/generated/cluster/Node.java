@@ -4,9 +4,13 @@ import io.pharos.base.Clock;
 import io.pharos.broker.SettlingBroker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.testkit.TestPorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The machine of one broker: its address, its settings and its disk. */
 final class Node {
@@ -15,11 +19,25 @@ final class Node {
     private final Path image;
     private final Map<String, String> flags = new HashMap<>();
     private final Clock clock;
+    private final AtomicLong skippedNanos = new AtomicLong();
     private SettlingBroker broker;
 
-    Node(Path store, Map<String, String> settings, Clock clock) {
+    /** 0 until a gRPC client needs it. */
+    private int grpcPort;
+
+    Node(Path store, Map<String, String> settings, Clock shared) {
         this.store = store;
-        this.clock = clock;
+        clock = new Clock() {
+            @Override
+            public long wallMillis() {
+                return shared.wallMillis();
+            }
+
+            @Override
+            public long monotonicNanos() {
+                return shared.monotonicNanos() + skippedNanos.get();
+            }
+        };
         image = store.resolveSibling(store.getFileName() + ".image");
         flags.putAll(settings);
         flags.put("listenPort", Integer.toString(port));
@@ -48,6 +66,30 @@ final class Node {
         }
     }
 
+    /** Null while it does not run. */
+    SettlingBroker broker() {
+        return broker;
+    }
+
+    /** Lets time pass on the monotonic clock, by which the broker watches its clients. */
+    void idle(Duration time) {
+        broker.scanForStuckQueues();
+        skippedNanos.addAndGet(time.toNanos());
+        broker.scanForStuckQueues();
+    }
+
+    int grpcPort() {
+        if (grpcPort == 0) {
+            grpcPort = TestPorts.reserve();
+            try {
+                broker.serveGrpc(grpcPort);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+        return grpcPort;
+    }
+
     void start() {
         try {
             broker = new SettlingBroker(BrokerConfig.reader().flags(flags).build(), clock);
@@ -60,6 +102,7 @@ final class Node {
         if (isRunning()) {
             broker.close();
             broker = null;
+            grpcPort = 0;
         }
     }
 

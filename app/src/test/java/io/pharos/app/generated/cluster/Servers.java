@@ -5,10 +5,12 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +22,14 @@ import java.util.stream.Stream;
 final class Servers implements AutoCloseable {
     /** No real time may pass that a server would act on, because a busy machine can stall any thread. */
     private static final String NO_TIMEOUTS =
-            "bindAddress=127.0.0.1 metricsPort=-1 eventLoopThreads=1 probeAfterMillis=0 serverChannelMaxIdleTimeSeconds=3600";
+            "bindAddress=127.0.0.1 metricsPort=-1 eventLoopThreads=1 probeAfterMillis=0 serverChannelMaxIdleTimeSeconds=36000";
 
     private static final String BROKER = NO_TIMEOUTS + " " + BusyMachine.SETTING
-            + " brokerIP1=127.0.0.1 channelExpiredTimeout=3600000 stuckQueueSeconds=3600 syncFlushTimeout=120000"
+            + " brokerIP1=127.0.0.1 channelExpiredTimeout=3600000 stuckQueueSeconds=600 syncFlushTimeout=120000"
             + " slaveTimeout=120000 haMaxTimeSlaveNotCatchup=120000 controllerHeartBeatTimeoutMills=120000"
             + " haHousekeepingInterval=120000 leaveRelaySeconds=0 permissionGraceSeconds=0 clockJumpHoldSeconds=0"
             + " autoCreateTopicEnable=false autoCreateSubscriptionGroup=false diskMaxUsedSpaceRatio=95"
-            + " maxHashSlotNum=100 maxIndexNum=400";
+            + " maxHashSlotNum=100 maxIndexNum=400 maxMessageSize=32768 liteSubscriptionCheckTimeoutMills=36000000";
 
     /** Level n has n minutes. */
     private static final String DELAY_LEVELS = "1m 2m 3m 4m 5m 6m";
@@ -57,7 +59,8 @@ final class Servers implements AutoCloseable {
 
     /** Settings are {@code key=value}, separated by spaces. Start all name servers before the first broker. */
     void startNameServer(String settings) {
-        Map<String, String> flags = parse(NO_TIMEOUTS + " listenPort=" + TestPorts.reserve() + " " + settings);
+        Map<String, String> flags =
+                parse(NO_TIMEOUTS + ownCredential() + " listenPort=" + TestPorts.reserve() + " " + settings);
         flags.put(
                 "dataDir", directory.resolve("nameserver" + nameServers.size()).toString());
         try {
@@ -78,13 +81,28 @@ final class Servers implements AutoCloseable {
 
     /** Adds a broker that does not run yet. */
     Node addNode(String settings) {
-        Map<String, String> flags = parse(BROKER + " " + settings);
+        Map<String, String> flags = parse(BROKER + ownCredential() + " " + settings);
         flags.putAll(brokerSettings);
+        flags.replace(
+                "tieredStoreUrl", Settings.OWN_TIER, "file://" + directory.resolve("tier-" + flags.get("brokerName")));
         flags.put("messageDelayLevel", DELAY_LEVELS);
         flags.put("namesrvAddr", String.join(";", admin().nameServers()));
         Node node = new Node(directory.resolve("broker" + nodes.size()), flags, clock);
         nodes.add(node);
         return node;
+    }
+
+    /** That of the super user; null if the brokers have no users. */
+    Credential credential() {
+        return has(Settings.USERS) ? Settings.ADMIN : null;
+    }
+
+    boolean has(Map<String, String> settings) {
+        return brokerSettings.entrySet().containsAll(settings.entrySet());
+    }
+
+    private String ownCredential() {
+        return has(Settings.USERS) ? " " + Settings.SERVER_CREDENTIAL : "";
     }
 
     List<Node> nodes() {
@@ -95,7 +113,7 @@ final class Servers implements AutoCloseable {
         if (admin == null) {
             List<String> addresses =
                     nameServers.stream().map(NameServer::address).toList();
-            admin = new AdminClient(new AdminConfig(addresses, Patience.LONG, null, null), clock);
+            admin = new AdminClient(new AdminConfig(addresses, Patience.LONG, null, credential()), clock);
         }
         return admin;
     }
@@ -108,7 +126,7 @@ final class Servers implements AutoCloseable {
         return flags;
     }
 
-    /** Stops the controllers first, so that no master hands its role over. */
+    /** Stops the controllers first, so that no master hands its role over, and the masters last, which would wait for their slaves' fetches. */
     @Override
     public void close() {
         if (admin != null) {
@@ -118,7 +136,7 @@ final class Servers implements AutoCloseable {
                 .map(server -> CompletableFuture.runAsync(server::close, task -> new Thread(task).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
-        nodes.forEach(Node::stop);
+        nodes.stream().sorted(Comparator.comparing(Node::isMaster)).toList().forEach(Node::stop);
         Directories.delete(directory);
         TestPorts.releaseAll();
     }

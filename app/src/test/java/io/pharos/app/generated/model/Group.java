@@ -1,10 +1,12 @@
 package io.pharos.app.generated.model;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -22,6 +24,9 @@ public final class Group {
 
     /** What its pull consumers have received and not sent back, the newest first. */
     private final List<Received> received = new ArrayList<>();
+
+    /** All that its pull consumers have received. */
+    private final Set<Message> everPulled = new HashSet<>();
 
     private int maxRetries;
     private boolean pops;
@@ -132,6 +137,11 @@ public final class Group {
     void pulled(Queue queue, List<Delivery> deliveries) {
         Optional.ofNullable(position(queue)).ifPresent(Position::followReset);
         deliveries.forEach(delivery -> received.add(0, new Received(delivery, queue)));
+        deliveries.forEach(delivery -> everPulled.add(delivery.message()));
+    }
+
+    public boolean hasPulled(Message message) {
+        return everPulled.contains(message);
     }
 
     /** Checks the messages that a push consumer has got from a retry topic. */
@@ -185,6 +195,14 @@ public final class Group {
         queues.forEach(queue -> positionOrFirst(queue, now).followReset());
     }
 
+    /** Checks and adopts where the broker has started a pop consumer that asks for the end: at the first or the last message. */
+    public void startedNearEnd(Queue queue, long offset, long now) {
+        Rule.START.check(
+                offset <= queue.first() || offset == queue.end() - 1,
+                () -> "the start in " + queue.ref() + ": " + offset);
+        positionOrFirst(queue, now).moveTo(offset);
+    }
+
     /** The messages that pops of these queues must deliver now, except those of retry topics. */
     public List<Message> visible(List<Queue> queues, long now) {
         return queues.stream()
@@ -203,7 +221,7 @@ public final class Group {
                 .filter(each -> each.ref().equals(delivery.queue()))
                 .findFirst()
                 .orElseThrow(() -> Rule.POP.broken(delivery + " is from " + delivery.queue()));
-        receipts.add(0, position(queue).popped(delivery, maxRetries, visibleAt, now));
+        receipts.add(0, positionOrFirst(queue, now).popped(delivery, maxRetries, visibleAt, now));
     }
 
     /** The messages of these queues that the next pop moves to the dead letters. */

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -17,10 +19,18 @@ public final class Model {
     private final SortedMap<String, Group> groups = new TreeMap<>();
     private final DeferredMessages deferred = new DeferredMessages();
     private final List<Send> sends = new ArrayList<>();
+    private final long startMillis;
     private final AtomicLong now;
+
+    /** The topics and groups that have a quota, as resources such as {@code Topic:orders}. */
+    private final SortedSet<String> quotas = new TreeSet<>();
+
+    private User user;
+    private LiteGroup liteGroup;
     private int messages;
 
     public Model(long startMillis) {
+        this.startMillis = startMillis;
         now = new AtomicLong(startMillis);
     }
 
@@ -31,6 +41,10 @@ public final class Model {
     /** The wall time, also of the servers. It stands still unless a step advances it. Thread-safe. */
     public long now() {
         return now.get();
+    }
+
+    public long elapsedMinutes() {
+        return (now() - startMillis) / minutes(1);
     }
 
     public void advance(long millis) {
@@ -69,6 +83,36 @@ public final class Model {
         return queue.equals(queue(queue.ref()));
     }
 
+    public SortedSet<String> quotas() {
+        return quotas;
+    }
+
+    /** The only normal user; null until it is created. */
+    public User user() {
+        return user;
+    }
+
+    public void createUser(String secret) {
+        user = new User(secret, user);
+    }
+
+    /** The only group of lite topics; null until it is created. */
+    public LiteGroup liteGroup() {
+        return liteGroup;
+    }
+
+    public void createLiteGroup(boolean withNewParent, boolean exclusive, int maxRetries) {
+        liteGroup = new LiteGroup(withNewParent ? null : liteGroup, exclusive, maxRetries);
+    }
+
+    /** The next owner of a name gets neither its quota nor the rights for it. */
+    private void release(String resource) {
+        quotas.remove(resource);
+        if (user != null) {
+            user.deleted(resource);
+        }
+    }
+
     public DeferredMessages deferred() {
         return deferred;
     }
@@ -86,6 +130,7 @@ public final class Model {
 
     public void deleteTopic(String name) {
         Topic topic = topics.remove(name);
+        release("Topic:" + name);
         deferred.deleted(topic);
         groups().forEach(group -> group.deleted(topic));
     }
@@ -102,6 +147,7 @@ public final class Model {
 
     public void deleteGroup(String name) {
         groups.remove(name);
+        release("Group:" + name);
     }
 
     /** Checks the response to a send. */
@@ -118,6 +164,17 @@ public final class Model {
         } else {
             deferred.add(new Deferred(send, receipt, topic(send.queue().topic()), now()));
         }
+    }
+
+    /** Checks the response to a send that is no repeat, whatever its id. Only the first message of an id is recognized, so none is repeated later. */
+    public void sentAnew(Send send, Send.Receipt receipt) {
+        Queue queue = queue(send.queue());
+        Rule.DEDUPLICATION.expect(
+                "the place of the message",
+                List.of((long) receipt.queueId(), receipt.offset()),
+                List.of((long) send.queue().id(), queue.end()));
+        queue.append(send.messages().get(0), now());
+        sends.removeIf(earlier -> earlier.messages().equals(send.messages()));
     }
 
     /** A disaster has cost a queue its messages from an offset on. The topic must have no deduplication. */

@@ -63,6 +63,20 @@ public final class Position {
         redeliverTo = queue.end();
     }
 
+    /** The lowest offset that a lease keeps from expiring, because its invisible time ends after a time. */
+    long keptFrom(long time) {
+        return leases.values().stream()
+                .filter(lease -> !lease.isExpired(time))
+                .mapToLong(lease -> lease.delivery().offset())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether the group has finished or skipped a message. */
+    public boolean hasPassed(long offset) {
+        return offset < next && !leases.containsKey(offset);
+    }
+
     boolean hasLeases() {
         return next > offset();
     }

@@ -3,7 +3,7 @@ package io.pharos.app.generated.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A list of messages. Reading removes none. */
+/** A list of messages. Reading removes none; only retention does. */
 public final class Queue {
     private final QueueRef ref;
     private final long createdAt;
@@ -30,7 +30,7 @@ public final class Queue {
         return stored.size();
     }
 
-    /** The offset of the oldest message that was not purged. */
+    /** The offset of the oldest message that has not expired or been purged. */
     public long first() {
         return first;
     }

@@ -26,6 +26,11 @@ public final class Retries {
         waiting.add(new Retry(failed, retriesSoFar + 1, now + Model.minutes(FIRST_LEVEL + retriesSoFar), true));
     }
 
+    /** Whether no retry waits. */
+    public boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     void deadLetter(Failed failed) {
         deadLetters.add(failed);
     }

@@ -25,6 +25,16 @@ public enum Rule {
     LAG("A group's offsets and lag show what it is owed.", "start/concepts.md"),
     TOPIC("A topic's description and route show its settings and messages.", "start/cli.md"),
     LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
+    PRIORITY("A pop is filled from the highest priority down.", "applications/priorities.md"),
+    FILTER("A filter selects exactly the messages that match it.", "applications/filters.md"),
+    TRACE("A trace shows the stored messages, and where each is for a group.", "applications/tracing.md"),
+    LITE(
+            "A lite topic is delivered in order to its subscriber, one delivery at a time.",
+            "applications/lite-topics.md"),
+    RETENTION("A message expires after its retention, and never early.", "cluster/storage.md"),
+    TIER("The second tier has every object that was uploaded.", "cluster/tiered-storage.md"),
+    RIGHTS("The most specific entry of an enabled user decides, at once.", "security/users.md"),
+    QUOTA("A quota is kept, and rejects no request within it.", "security/quotas.md"),
     HEALTH("The doctor finds nothing in a healthy cluster.", "start/cli.md");
 
     private final String promise;

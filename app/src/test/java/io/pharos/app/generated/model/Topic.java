@@ -18,12 +18,33 @@ public final class Topic {
      *
      * @param queues on each broker group
      * @param dedupMinutes 0 without deduplication
+     * @param priority each queue is a priority
+     * @param retentionHours 0 for the broker's retention, which outlasts a program
      */
-    public record Settings(int queues, boolean batched, int dedupMinutes) {
+    public record Settings(int queues, boolean batched, int dedupMinutes, boolean priority, int retentionHours) {
+        public Settings(int queues, boolean batched, int dedupMinutes) {
+            this(queues, batched, dedupMinutes, false, 0);
+        }
+
+        public Settings withQueues(int count) {
+            return new Settings(count, batched, dedupMinutes, priority, retentionHours);
+        }
+
+        public Settings withDedupMinutes(int minutes) {
+            return new Settings(queues, batched, minutes, priority, retentionHours);
+        }
+
+        public Settings withRetentionHours(int hours) {
+            return new Settings(queues, batched, dedupMinutes, priority, hours);
+        }
+
         @Override
         public String toString() {
-            return queues + " queues" + (batched ? ", batched" : "")
-                    + (dedupMinutes == 0 ? "" : ", a window of " + dedupMinutes + " min");
+            return queues
+                    + (priority ? " priorities" : " queues")
+                    + (batched ? ", batched" : "")
+                    + (dedupMinutes == 0 ? "" : ", a window of " + dedupMinutes + " min")
+                    + (retentionHours == 0 ? "" : ", a retention of " + retentionHours + " h");
         }
     }
 

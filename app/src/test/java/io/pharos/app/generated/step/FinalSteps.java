@@ -35,15 +35,20 @@ public final class FinalSteps {
             World.TOPICS.forEach(topic -> steps.add(new ConsumeAll(group, topic)));
             steps.addAll(List.of(new DescribeGroup(group), new ListDeadLetters(group)));
         }
-        steps.addAll(List.of(new ListOpenTransactions(), new RunDoctor()));
+        steps.addAll(List.of(new LiteSteps.ConsumeAllLite(), new ListOpenTransactions(), new RunDoctor()));
         return steps;
     }
 
-    static void pullAll(World world, Group group, Queue queue) {
+    static void pullToEnd(World world, Group group, Queue queue) {
         int received;
         do {
             received = PullSteps.pull(world, group, 1, queue, 32);
         } while (received > 0);
+    }
+
+    /** Pulls to the end, and commits. */
+    static void pullAll(World world, Group group, Queue queue) {
+        pullToEnd(world, group, queue);
         PullSteps.commit(world, group, group.members().get(1), queue);
     }
 

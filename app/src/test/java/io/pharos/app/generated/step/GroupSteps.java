@@ -1,5 +1,6 @@
 package io.pharos.app.generated.step;
 
+import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.OffsetReset;
@@ -8,6 +9,7 @@ import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Queue;
 import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.model.Topic;
 import java.time.Instant;
 import java.util.Locale;
@@ -68,8 +70,32 @@ public final class GroupSteps {
         @Override
         public void run(World world) {
             world.stopMembers(world.model.group(group));
-            World.succeed(new GroupAdmin(world.admin()).delete(null, group));
+            World.succeed(NameCleanup.ofGroup(world.admin(), null, group)
+                    .after(new GroupAdmin(world.admin()).delete(null, group)));
             world.model.deleteGroup(group);
+        }
+    }
+
+    /** {@code mqadmin deleteSubGroup --removeOffset} of release 4.9. That leaves the dead letters, so {@link DeleteGroup} follows. */
+    public record DeleteGroupAsRelease49(String group) implements Change {
+        @Override
+        public String sentence() {
+            return "Stop the consumers of " + group + ", delete the group with mqadmin 4.9, and query its offsets";
+        }
+
+        @Override
+        public void run(World world) {
+            world.stopMembers(world.model.group(group));
+            world.cluster.brokers().forEach(broker -> world.tool().deleteGroupAsRelease49(broker, group));
+            World.succeed(new GroupAdmin(world.admin()).create(Scope.ALL, group, 0));
+            for (Topic topic : world.model.topics()) {
+                topic.queues().stream()
+                        .filter(topic::isRouted)
+                        .forEach(queue -> Rule.START.check(
+                                world.tool().offset(group, queue.ref()) <= queue.first(),
+                                () -> "the new group has an offset in " + queue.ref()));
+            }
+            new DeleteGroup(group).run(world);
         }
     }
 

@@ -109,12 +109,20 @@ public final class MachineSteps {
         }
     }
 
-    /** A power failure or the promotion of a standby loses messages that a running consumer has read. */
-    public record LoseMessages(String group, QueueRef queue, int count) implements Step.InQueue {
+    /**
+     * A power failure or the promotion of a standby loses messages that a running consumer has read.
+     *
+     * @param uncommitted the group gets no offset in the queue if it has none
+     */
+    public record LoseMessages(String group, QueueRef queue, int count, boolean uncommitted) implements Step.InQueue {
+        public LoseMessages(String group, QueueRef queue, int count) {
+            this(group, queue, count, false);
+        }
+
         @Override
         public String sentence() {
-            return "Consumer 1 of " + group + " pulls all of " + queue + ", and then " + count
-                    + " more that a disaster loses";
+            return "Consumer 1 of " + group + " pulls all of " + queue + (uncommitted ? " without a first commit" : "")
+                    + ", and then " + count + " more that a disaster loses";
         }
 
         @Override
@@ -129,13 +137,17 @@ public final class MachineSteps {
         @Override
         public void run(World world) {
             Queue target = world.model.queue(queue);
-            FinalSteps.pullAll(world, world.model.group(group), target);
+            Group reader = world.model.group(group);
+            PullSteps.member(world, reader, 1);
+            if (!uncommitted || reader.position(target) != null) {
+                FinalSteps.pullAll(world, reader, target);
+            }
             world.settle();
             long end = target.end();
             world.cluster.losing(queue.broker(), () -> {
                 new ProducerSteps.SendSingly(queue, count).run(world);
                 world.settle();
-                PullSteps.pull(world, world.model.group(group), 1, target, count);
+                FinalSteps.pullToEnd(world, reader, target);
             });
             world.model.lose(target, end);
             world.reconnect();

@@ -1,6 +1,7 @@
 package io.pharos.app.generated.step;
 
-import io.pharos.app.generated.client.RawPopConsumer;
+import io.pharos.app.generated.client.Clients;
+import io.pharos.app.generated.client.Popper;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Lease;
@@ -9,6 +10,7 @@ import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Queue;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
+import io.pharos.app.generated.model.Topic;
 import io.pharos.protocol.broker.PopMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,12 @@ public final class PopSteps {
         private final Group group;
         private final QueueRef ref;
         private final List<Queue> queues;
-        private final RawPopConsumer client;
+        private final Clients.Kind kind;
+        private final Popper client;
+
+        /** The queues in which the group had no offset. */
+        private final List<Queue> unstarted;
+
         private final int queueId;
 
         Popping(World world, String group, QueueRef ref, boolean allQueues) {
@@ -35,8 +42,11 @@ public final class PopSteps {
             this.ref = ref;
             List<Queue> all = world.model.topic(ref.topic()).queuesOn(ref.broker());
             queues = allQueues ? all : List.of(world.model.queue(ref));
-            queueId = allQueues ? RawPopConsumer.ALL_QUEUES : ref.id();
-            client = world.popConsumer(group, ref.topic(), ref.broker());
+            queueId = allQueues ? Popper.ALL_QUEUES : ref.id();
+            kind = allQueues ? world.clients.popperKind(this.group, world.model.topic(ref.topic())) : Clients.Kind.RAW;
+            client = world.clients.popper(kind, this.group, ref);
+            unstarted = new ArrayList<>(all);
+            unstarted.removeIf(queue -> this.group.position(queue) != null);
             world.stopMembers(this.group);
             this.group.startPopping(
                     all.stream()
@@ -52,9 +62,10 @@ public final class PopSteps {
             List<Delivery> last;
             do {
                 last = popOnce(max, invisibleMinutes);
+                followStart();
                 check(last, max, invisibleMinutes);
                 all.addAll(last);
-            } while (!exhausted.isEmpty() && !last.isEmpty());
+            } while (exhausted.isEmpty() ? last.size() == max && !isOrderKnown() : !last.isEmpty());
             if (!exhausted.isEmpty()) {
                 // The broker stores dead letters after its response.
                 exhausted.forEach(group::deadLetter);
@@ -69,6 +80,44 @@ public final class PopSteps {
             List<Delivery> first = client.pop(queueId, max, invisibleMinutes);
             world.cluster.settle();
             return first.isEmpty() && !dueRetries().isEmpty() ? client.pop(queueId, max, invisibleMinutes) : first;
+        }
+
+        /** The order in which a pop takes several queues depends on the real time, unless they are priorities. */
+        private boolean isOrderKnown() {
+            return queues.size() == 1
+                    || world.model.topic(ref.topic()).settings().priority();
+        }
+
+        /** A new group of the Java client starts exactly at the end if it asks for that. A gRPC consumer always asks, and the broker chooses. */
+        private void followStart() {
+            Topic topic = world.model.topic(ref.topic());
+            boolean asksForEnd = kind == Clients.Kind.GRPC
+                    || (kind == Clients.Kind.JAVA && group.application().fromLatest());
+            if (asksForEnd && !unstarted.isEmpty()) {
+                world.cluster.settle();
+                for (Queue queue : unstarted.stream().filter(topic::isReadable).toList()) {
+                    if (kind == Clients.Kind.JAVA && unstarted.size() == queues.size() && topic.isRouted(queue)) {
+                        group.committed(queue, queue.end(), true, world.model.now());
+                    } else {
+                        group.startedNearEnd(queue, world.tool().offset(group.name(), queue.ref()), world.model.now());
+                    }
+                }
+            }
+            unstarted.clear();
+        }
+
+        /** No message of a higher priority may be left. */
+        private void checkPriorities(List<Delivery> deliveries) {
+            for (Delivery delivery : deliveries) {
+                int priority =
+                        delivery.isFromRetryTopic() ? -1 : delivery.queue().id();
+                List<Message> left = group.visible(
+                        queues.stream()
+                                .filter(queue -> queue.ref().id() > priority)
+                                .toList(),
+                        world.model.now());
+                Rule.PRIORITY.check(left.isEmpty(), () -> delivery + " has overtaken " + left);
+            }
         }
 
         /** The consumer acknowledges a message from a retry topic at once. */
@@ -86,6 +135,9 @@ public final class PopSteps {
                     Rule.RECEIPT.check(
                             client.acknowledge(delivery), () -> "the receipt of " + delivery + " was refused");
                 }
+            }
+            if (queues.size() > 1 && isOrderKnown()) {
+                checkPriorities(deliveries);
             }
         }
 
@@ -117,9 +169,8 @@ public final class PopSteps {
         }
     }
 
-    private static RawPopConsumer holder(World world, String group, Lease lease) {
-        QueueRef queue = lease.delivery().queue();
-        return world.popConsumer(group, queue.topic(), queue.broker());
+    private static Popper holder(World world, String group, Lease lease) {
+        return world.clients.holderOf(world.model.group(group), lease.delivery());
     }
 
     private static void acknowledge(World world, String group, Lease lease) {
@@ -197,8 +248,13 @@ public final class PopSteps {
         @Override
         public void run(World world) {
             Lease lease = lease(world);
-            boolean accepted = holder(world, group, lease).changeInvisibleTime(lease.delivery(), minutes, suspend);
-            lease.changed(minutes, suspend, accepted, world.model.now());
+            Popper holder = holder(world, group, lease);
+            boolean suspends = suspend && holder.canSuspend();
+            lease.changed(
+                    minutes,
+                    suspends,
+                    holder.changeInvisibleTime(lease.delivery(), minutes, suspends),
+                    world.model.now());
         }
     }
 
@@ -218,7 +274,8 @@ public final class PopSteps {
         public void run(World world) {
             Popping popping = new Popping(world, group, queue, false);
             popping.drain();
-            CompletableFuture<List<Delivery>> poll = popping.client.poll(queue.id(), INVISIBLE_MINUTES);
+            CompletableFuture<List<Delivery>> poll =
+                    world.popConsumer(group, queue.topic(), queue.broker()).poll(queue.id(), INVISIBLE_MINUTES);
             meanwhile.run(world);
             world.settle();
             if (popping.visible().isEmpty()) {

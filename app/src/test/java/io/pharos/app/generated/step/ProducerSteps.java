@@ -12,7 +12,7 @@ public final class ProducerSteps {
     private ProducerSteps() {}
 
     private static void send(World world, Send send) {
-        Send.Receipt receipt = world.producer().send(send, world.model.now());
+        Send.Receipt receipt = world.clients.producerOf(send).send(send, world.model.now());
         world.note(send.messages());
         world.model.sent(send, receipt);
     }
@@ -121,6 +121,7 @@ public final class ProducerSteps {
         private static List<Send> candidates(World world) {
             return world.model.sends().stream()
                     .filter(send -> send.timing() != Send.Timing.HALF && world.isRouted(send.queue()))
+                    .filter(world.clients::canRepeat)
                     .toList();
         }
 
@@ -132,6 +133,34 @@ public final class ProducerSteps {
         @Override
         public void run(World world) {
             send(world, Picks.pick(candidates(world), age));
+        }
+    }
+
+    /** A consumer of Apache RocketMQ's client sends a message that it has received to its queue again. */
+    public record Requeue(int age) implements Step {
+        @Override
+        public String sentence() {
+            return "A consumer sends " + Picks.text(age, "single message") + " to its queue again";
+        }
+
+        private static List<Send> candidates(World world) {
+            return world.model.sends().stream()
+                    .filter(send ->
+                            send.timing() == Send.Timing.NOW && send.messages().size() == 1)
+                    .filter(send -> send.idempotencyKey() == null && world.isRouted(send.queue()))
+                    .toList();
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return !candidates(world).isEmpty();
+        }
+
+        @Override
+        public void run(World world) {
+            Send send = Picks.pick(candidates(world), age);
+            world.note(send.messages());
+            world.model.sentAnew(send, world.producer().requeue(send, world.model.now()));
         }
     }
 
@@ -157,7 +186,7 @@ public final class ProducerSteps {
         public void run(World world) {
             Deferred timer = Picks.pick(reachable(world, Send.Timing.TIMED), age);
             world.note(timer.message());
-            timer.recalled(world.producer().recall(timer));
+            timer.recalled(world.clients.recallerOf(timer).recall(timer));
         }
     }
 

@@ -7,6 +7,8 @@ import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.TopicForgetting;
 import io.pharos.admin.internal.message.DeadLetterDrop;
+import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.app.generated.client.Messages;
 import io.pharos.app.generated.model.Group;
@@ -26,6 +28,15 @@ public final class RepairSteps {
 
     private static Scope brokerOf(QueueRef queue) {
         return new Scope(null, List.of(queue.broker()));
+    }
+
+    /** The Java client chooses the ids itself, and a new one for each send. */
+    private static List<String> idsOfDeadLetter(World world, String group, Message message) {
+        return World.complete(new DeadLetters(world.admin()).list(group, 1_000)).stream()
+                .filter(stored -> Messages.parse(stored.body()).equals(message))
+                .map(StoredMessage::id)
+                .distinct()
+                .toList();
     }
 
     /** {@code pharos topic purge}, while the consumers run. */
@@ -101,8 +112,11 @@ public final class RepairSteps {
             World.succeed(skip.apply());
             Message skipped = world.model.group(group).skip(world.model.queue(queue), world.model.now());
             world.note(skipped);
-            Rule.REPAIR.expect("the skipped message", skip.message().id(), Messages.idOf(skipped));
             new ViewSteps.ListDeadLetters(group).run(world);
+            Rule.REPAIR.check(
+                    idsOfDeadLetter(world, group, skipped)
+                            .contains(skip.message().id()),
+                    () -> "the preview has named " + skip.message());
         }
     }
 
@@ -126,7 +140,7 @@ public final class RepairSteps {
         public void run(World world) {
             Message letter = Picks.pick(letters(world), age);
             world.note(letter);
-            DeadLetterDrop drop = new DeadLetterDrop(world.admin(), group, List.of(Messages.idOf(letter)));
+            DeadLetterDrop drop = new DeadLetterDrop(world.admin(), group, idsOfDeadLetter(world, group, letter));
             Rule.REPAIR.expect(
                     "the dropped letters", drop.messages(), (long) Collections.frequency(letters(world), letter));
             World.succeed(drop.apply());

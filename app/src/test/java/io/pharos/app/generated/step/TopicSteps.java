@@ -1,5 +1,6 @@
 package io.pharos.app.generated.step;
 
+import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -23,6 +24,12 @@ public final class TopicSteps {
         }
         if (settings.dedupMinutes() > 0) {
             attributes.put(Deduplication.WINDOW_ATTRIBUTE, settings.dedupMinutes() + "m");
+        }
+        if (settings.priority()) {
+            attributes.put("message.type", "PRIORITY");
+        }
+        if (settings.retentionHours() > 0) {
+            attributes.put("reserve.time", Integer.toString(settings.retentionHours()));
         }
         return attributes;
     }
@@ -95,9 +102,7 @@ public final class TopicSteps {
             TopicChange change = new TopicChange(queues, queues, null, null, Map.of());
             World.succeed(new TopicAdmin(world.admin()).update(Scope.ALL, topic, change));
             Topic.Settings old = world.model.topic(topic).settings();
-            world.model
-                    .topic(topic)
-                    .change(new Topic.Settings(queues, old.batched(), old.dedupMinutes()), world.model.now());
+            world.model.topic(topic).change(old.withQueues(queues), world.model.now());
         }
     }
 
@@ -118,9 +123,7 @@ public final class TopicSteps {
                     new TopicChange(null, null, null, null, Map.of(Deduplication.WINDOW_ATTRIBUTE, window()));
             World.succeed(new TopicAdmin(world.admin()).update(Scope.ALL, topic, change));
             Topic.Settings old = world.model.topic(topic).settings();
-            world.model
-                    .topic(topic)
-                    .change(new Topic.Settings(old.queues(), old.batched(), minutes), world.model.now());
+            world.model.topic(topic).change(old.withDedupMinutes(minutes), world.model.now());
         }
     }
 
@@ -139,7 +142,7 @@ public final class TopicSteps {
         @Override
         public void run(World world) {
             try {
-                World.succeed(new TopicAdmin(world.admin()).delete(null, topic));
+                World.succeed(NameCleanup.deleteTopic(world.admin(), null, topic));
                 world.model.deleteTopic(topic);
             } catch (AdminException refused) {
                 Rule.REQUEST.check(!world.areAllUp(), refused::getMessage);

@@ -40,7 +40,7 @@ public final class ViewSteps {
     private ViewSteps() {}
 
     /** A step that may have to wait for what the servers do in the background. */
-    private interface View extends Step {
+    interface View extends Step {
         void check(World world);
 
         @Override
@@ -54,7 +54,7 @@ public final class ViewSteps {
         }
     }
 
-    private static List<Message> sorted(List<StoredMessage> found) {
+    static List<Message> sorted(List<StoredMessage> found) {
         return found.stream()
                 .map(message -> Messages.parse(message.body()))
                 .sorted()
@@ -111,6 +111,7 @@ public final class ViewSteps {
             String broker = placement.broker();
             Map<String, String> attributes = new TreeMap<>(placement.attributes());
             attributes.remove(Deduplication.WINDOW_ATTRIBUTE, "off");
+            attributes.remove("reserve.time", "-1");
             Rule.TOPIC.expect("the attributes on " + broker, attributes, TopicSteps.attributesOf(expected.settings()));
             Rule.TOPIC.expect(
                     "the queues on " + broker,
@@ -311,6 +312,8 @@ public final class ViewSteps {
             List<Finding> findings = new Doctor(world.admin())
                     .examine().stream()
                             .filter(finding -> !EXPECTED.contains(finding.check()))
+                            // No log is as small as that limit.
+                            .filter(finding -> !finding.problem().contains("exceeds tieredLocalBytes"))
                             .toList();
             Rule.HEALTH.expect("the findings", findings, List.of());
         }

@@ -3,6 +3,7 @@ package io.pharos.app.generated.step;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.client.RawPopConsumer;
 import io.pharos.app.generated.client.RawProducer;
 import io.pharos.app.generated.client.RawPullConsumer;
@@ -37,6 +38,7 @@ public final class World implements AutoCloseable {
 
     final Model model;
     final Cluster cluster;
+    final Clients clients;
 
     private final Function<Rule, Duration> patience;
     private final EventLoop timer = new EventLoop("generated-user");
@@ -49,6 +51,7 @@ public final class World implements AutoCloseable {
         this.model = model;
         this.cluster = cluster;
         this.patience = patience;
+        clients = new Clients(cluster, model, wire(""));
     }
 
     /** Runs a possible step, and the work that is due after it. */
@@ -56,6 +59,7 @@ public final class World implements AutoCloseable {
         model.advance(STEP_MILLIS);
         step.run(this);
         settle();
+        RetentionSteps.followExpiry(this, step instanceof MachineSteps.Advance);
     }
 
     /** Returns what the steps have observed since the last call. */
@@ -126,7 +130,8 @@ public final class World implements AutoCloseable {
         return result.value();
     }
 
-    private Wire wire(String client) {
+    /** The connections of the client of that name. */
+    Wire wire(String client) {
         return wires.computeIfAbsent(client, name -> new Wire(cluster, timer));
     }
 
@@ -171,6 +176,10 @@ public final class World implements AutoCloseable {
     /** After a master has changed, the clients connect to it and send their heartbeats. */
     void reconnect() {
         wires.values().forEach(Wire::disconnect);
+        clients.close();
+        if (model.liteGroup() != null) {
+            model.liteGroup().forgetEvictions();
+        }
         cluster.settle();
         for (Group group : model.groups()) {
             for (Member member : group.members().values()) {
@@ -181,6 +190,7 @@ public final class World implements AutoCloseable {
 
     @Override
     public void close() {
+        clients.close();
         wires.values().forEach(Wire::close);
         timer.close();
         cluster.close();

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,6 +127,11 @@ public final class RetentionFeature implements Feature {
 
     public Purger purger() {
         return new Purger(topics, table, storage.store(), storage.state().changesOf(table), memory);
+    }
+
+    /** Checks the topics that are due, without the wait for the next period. */
+    public CompletableFuture<Void> runDue() {
+        return CompletableFuture.runAsync(expirer::run, thread);
     }
 
     public RetentionPolicy policy() {

@@ -25,6 +25,7 @@ import io.pharos.store.internal.tier.TierPools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The second storage tier. A broker without one gets no thread, and loads no client. */
@@ -87,7 +88,7 @@ public final class TierFeature implements Feature {
         broker.onRecover(tier::resumeLostQueues);
         broker.onStart(() -> {
             if (thread != null) {
-                thread.every(PERIOD, this::work);
+                thread.every(PERIOD, () -> work(false));
             }
         });
         broker.onStop(StopStage.QUIESCE, report -> {
@@ -98,10 +99,17 @@ public final class TierFeature implements Feature {
         });
     }
 
-    private void work() {
+    /** Uploads and deletes without waiting for a window or a period. Completes at once without a second tier. */
+    public CompletableFuture<Void> runNow() {
+        return thread == null
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> work(true), thread);
+    }
+
+    private void work(boolean now) {
         boolean hasMore = true;
         while (hasMore) {
-            hasMore = tier.step(false);
+            hasMore = tier.step(now);
         }
     }
 

@@ -1,0 +1,173 @@
+package io.pharos.app.generated;
+
+import static io.pharos.app.generated.StepKind.kind;
+
+import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.step.ClientSteps.PollAll;
+import io.pharos.app.generated.step.GroupSteps.DeleteGroupAsRelease49;
+import io.pharos.app.generated.step.LiteSteps.AcknowledgeLite;
+import io.pharos.app.generated.step.LiteSteps.CreateLite;
+import io.pharos.app.generated.step.LiteSteps.LiteConsumerIdles;
+import io.pharos.app.generated.step.LiteSteps.PopLite;
+import io.pharos.app.generated.step.LiteSteps.RenewSubscriptions;
+import io.pharos.app.generated.step.LiteSteps.ResetLite;
+import io.pharos.app.generated.step.LiteSteps.SendLite;
+import io.pharos.app.generated.step.LiteSteps.ShowLite;
+import io.pharos.app.generated.step.LiteSteps.Subscribe;
+import io.pharos.app.generated.step.LiteSteps.Unsubscribe;
+import io.pharos.app.generated.step.MachineSteps.Advance;
+import io.pharos.app.generated.step.MessageSteps.ReadFiltered;
+import io.pharos.app.generated.step.MessageSteps.Trace;
+import io.pharos.app.generated.step.PrioritySteps.SendWithPriority;
+import io.pharos.app.generated.step.ProducerSteps.Requeue;
+import io.pharos.app.generated.step.ProducerSteps.SendSingly;
+import io.pharos.app.generated.step.QuotaSteps.DeleteTopicQuota;
+import io.pharos.app.generated.step.QuotaSteps.SendOversized;
+import io.pharos.app.generated.step.QuotaSteps.SetQuotas;
+import io.pharos.app.generated.step.QuotaSteps.ShowQuotas;
+import io.pharos.app.generated.step.RetentionSteps.MoveToTier;
+import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
+import io.pharos.app.generated.step.RetentionSteps.SetRetention;
+import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.UserSteps.ChangeSecret;
+import io.pharos.app.generated.step.UserSteps.CreateUser;
+import io.pharos.app.generated.step.UserSteps.EnableUser;
+import io.pharos.app.generated.step.UserSteps.Grant;
+import io.pharos.app.generated.step.UserSteps.PeekAsUser;
+import io.pharos.app.generated.step.UserSteps.Revoke;
+import io.pharos.app.generated.step.UserSteps.SendAsUser;
+import io.pharos.app.generated.step.UserSteps.ShowRights;
+import io.pharos.protocol.broker.CleanUp;
+import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.PopLiteMessage;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.extension.TraceMessage;
+import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.CheckAccess;
+import io.pharos.protocol.internal.access.DeleteAcl;
+import io.pharos.protocol.internal.access.ListUsers;
+import io.pharos.protocol.internal.access.PutAcl;
+import io.pharos.protocol.internal.access.RotateSecret;
+import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
+import io.pharos.protocol.internal.lite.ListLiteTopics;
+import io.pharos.protocol.internal.lite.ResetLiteOffset;
+import io.pharos.protocol.internal.quota.DeleteQuota;
+import io.pharos.protocol.internal.quota.ListQuotas;
+import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.internal.storage.GetStorageStatus;
+import io.pharos.protocol.internal.storage.VerifyTier;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The steps of the features that have a file of their own in the package {@code step}. */
+final class FeatureKinds {
+    static final List<StepKind> ALL = Stream.of(
+                    of(Feature.LITE_TOPICS, lite()), of(Feature.USERS, users()), of(Feature.QUOTAS, quotas()), others())
+            .flatMap(List::stream)
+            .toList();
+
+    private FeatureKinds() {}
+
+    private static List<StepKind> of(Feature feature, List<StepKind> kinds) {
+        return kinds.stream().map(kind -> kind.of(feature)).toList();
+    }
+
+    private static List<StepKind> lite() {
+        return List.of(
+                kind(CreateLite.class, 2, dice -> new CreateLite(dice.flip(), dice.chance(70), dice.between(0, 2))),
+                kind(SendLite.class, 10, dice -> new SendLite(dice.liteName(), dice.between(1, 4))),
+                kind(
+                        Subscribe.class,
+                        12,
+                        dice -> new Subscribe(dice.between(1, 2), dice.liteName()),
+                        ChangeLiteSubscriptions.SPEC),
+                kind(Unsubscribe.class, 6, dice -> new Unsubscribe(dice.between(1, 2), dice.liteName()))
+                        .needs(Subscribe.class)
+                        .showsIn(RenewSubscriptions.class),
+                kind(RenewSubscriptions.class, 4, dice -> new RenewSubscriptions()),
+                kind(
+                                PopLite.class,
+                                16,
+                                dice -> new PopLite(dice.between(1, 2), dice.oneOf(1, 3), dice.chance(30)),
+                                PopLiteMessage.SPEC)
+                        .needs(Subscribe.class, SendLite.class)
+                        .showsIn(Advance.class),
+                kind(AcknowledgeLite.class, 6, dice -> new AcknowledgeLite(dice.age()))
+                        .needs(PopLite.class),
+                kind(ResetLite.class, 2, dice -> new ResetLite(dice.liteName(), dice.flip()), ResetLiteOffset.SPEC)
+                        .showsIn(PopLite.class),
+                kind(LiteConsumerIdles.class, 1, dice -> new LiteConsumerIdles())
+                        .only(Topology.SINGLE),
+                kind(ShowLite.class, 2, dice -> new ShowLite(), ListLiteTopics.SPEC));
+    }
+
+    private static List<StepKind> users() {
+        return List.of(
+                kind(CreateUser.class, 1, dice -> new CreateUser(), AddUser.SPEC, UserRequest.DELETE),
+                kind(EnableUser.class, 2, dice -> new EnableUser(dice.chance(70)), UserRequest.UPDATE)
+                        .showsIn(SendAsUser.class),
+                kind(ChangeSecret.class, 2, dice -> new ChangeSecret(dice.oneOf(0, 3)), RotateSecret.SPEC)
+                        .showsIn(SendAsUser.class),
+                kind(Grant.class, 12, FeatureKinds::grant, PutAcl.CREATE),
+                kind(Revoke.class, 2, dice -> new Revoke(dice.age()), DeleteAcl.SPEC)
+                        .showsIn(SendAsUser.class),
+                kind(SendAsUser.class, 8, dice -> new SendAsUser(dice.queue(), dice.chance(25)))
+                        .needs(Grant.class),
+                kind(PeekAsUser.class, 8, dice -> new PeekAsUser(dice.group(), dice.queue(), dice.chance(15)))
+                        .needs(Grant.class, Grant.class),
+                kind(ShowRights.class, 3, dice -> new ShowRights(dice.topic()), ListUsers.SPEC, CheckAccess.SPEC));
+    }
+
+    private static Grant grant(Dice dice) {
+        String topic = "Topic:" + dice.topic();
+        String resource = dice.any(
+                List.of(topic, topic, topic.substring(0, 9) + "*", "Topic:*", "Group:" + dice.group(), "Group:*"));
+        return new Grant(resource, resource.startsWith("Topic:") && dice.flip() ? "Pub" : "Sub", dice.chance(80));
+    }
+
+    private static List<StepKind> quotas() {
+        return List.of(
+                kind(SetQuotas.class, 3, dice -> new SetQuotas(dice.group(), dice.topic()), SetQuota.SPEC),
+                kind(DeleteTopicQuota.class, 1, dice -> new DeleteTopicQuota(dice.topic()), DeleteQuota.SPEC),
+                kind(ShowQuotas.class, 3, dice -> new ShowQuotas(), ListQuotas.SPEC),
+                kind(SendOversized.class, 1, dice -> new SendOversized(dice.queue()))
+                        .needs(SetQuotas.class)
+                        .showsIn(Step.Sending.class));
+    }
+
+    private static List<StepKind> others() {
+        return List.of(
+                kind(PollAll.class, 4, dice -> new PollAll(dice.group(), dice.topic()))
+                        .of(Feature.PULL),
+                kind(Requeue.class, 3, dice -> new Requeue(dice.age()))
+                        .of(Feature.DEDUPLICATION)
+                        .needs(SendSingly.class),
+                kind(DeleteGroupAsRelease49.class, 1, dice -> new DeleteGroupAsRelease49(dice.group()))
+                        .of(Feature.GROUP_CHANGES)
+                        .needs(Step.Reading.class),
+                kind(SendWithPriority.class, 12, dice -> new SendWithPriority(dice.queue(), dice.between(0, 4)))
+                        .of(Feature.PRIORITIES),
+                kind(SetRetention.class, 2, dice -> new SetRetention(dice.topic(), dice.between(0, 2)))
+                        .of(Feature.RETENTION),
+                kind(
+                                PassLongTime.class,
+                                6,
+                                dice -> new PassLongTime(dice.oneOf(35, 65), dice.chance(25)),
+                                GetMinOffset.SPEC,
+                                UpdateBrokerConfig.SPEC)
+                        .of(Feature.RETENTION)
+                        .showsIn(Trace.class, Step.Reading.class),
+                kind(
+                                MoveToTier.class,
+                                3,
+                                dice -> new MoveToTier(dice.broker()),
+                                CleanUp.LOG,
+                                VerifyTier.SPEC,
+                                GetStorageStatus.SPEC)
+                        .of(Feature.TIER)
+                        .showsIn(Step.Reading.class),
+                kind(ReadFiltered.class, 1, dice -> new ReadFiltered(dice.queue(), dice.flip())),
+                kind(Trace.class, 4, dice -> new Trace(dice.topic(), dice.age()), TraceMessage.SPEC));
+    }
+}
