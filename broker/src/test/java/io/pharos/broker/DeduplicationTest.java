@@ -230,6 +230,58 @@ class DeduplicationTest {
         assertRefused(rig.trySend(TOPIC, "a", HALF), 13, "has ended");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyARollbackFreesAnIdempotencyKey(boolean restarts) throws Exception {
+        String key = "IDEMPOTENCY_KEY=order";
+        window("10m");
+        for (String attempt : List.of("first", "second", "third")) {
+            SendMessage.Answer half = rig.send(attempt, HALF, key);
+            assertThat(rig.send(attempt, HALF, key)).isEqualTo(half);
+            assertRefused(rig.trySend(TOPIC, "early", HALF, key), 13, "cannot share its id");
+            int decision = attempt.equals("third") ? SysFlag.COMMIT : SysFlag.ROLLBACK;
+            assertThat(end(attempt, half, decision).code()).isZero();
+            if (restarts) {
+                Broker.LeftBehind unused = rig.restart(() -> null);
+            }
+            assertRefused(rig.trySend(TOPIC, attempt, HALF, key), 13, "has ended");
+        }
+
+        assertRefused(rig.trySend(TOPIC, "fourth", HALF, key), 13, "cannot share its id");
+        assertThat(rig.bodies(TOPIC)).containsExactly("third");
+    }
+
+    @Test
+    void plainMessageTakesOverTheKeyOfARolledBackTransaction() throws Exception {
+        window("10m");
+        SendMessage.Answer half = rig.send("half", HALF, "IDEMPOTENCY_KEY=order");
+        assertThat(end("half", half, SysFlag.ROLLBACK).code()).isZero();
+
+        rig.send("plain", "IDEMPOTENCY_KEY=order");
+        rig.send("repeat", "IDEMPOTENCY_KEY=order");
+
+        assertThat(rig.bodies(TOPIC)).containsExactly("plain");
+    }
+
+    @Test
+    void discardedTransactionKeepsItsKeyBecauseItMayStillCommit() throws Exception {
+        window("24h");
+        assertThat(rig.ask(new UpdateBrokerConfig(UTF_8.encode("transactionCheckMax=1")))
+                        .code())
+                .isZero();
+        SendMessage.Answer half = rig.send("slow", HALF, "IDEMPOTENCY_KEY=order");
+        rig.connectProducer();
+        await().until(() -> {
+            rig.advance(Duration.ofSeconds(10));
+            return rig.stat("pharosOpenTransactions") == 0;
+        });
+
+        assertRefused(rig.trySend(TOPIC, "again", HALF, "IDEMPOTENCY_KEY=order"), 13, "cannot share its id");
+        assertThat(end("slow", half, SysFlag.ROLLBACK).code()).isZero();
+        assertThat(rig.trySend(TOPIC, "again", HALF, "IDEMPOTENCY_KEY=order").code())
+                .isZero();
+    }
+
     @Test
     void retriesAndMovedMessagesAreNoDuplicates() throws Exception {
         window("10m");

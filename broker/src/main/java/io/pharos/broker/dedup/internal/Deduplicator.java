@@ -41,6 +41,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,7 @@ public final class Deduplicator implements MasterService {
      *
      * @param lookups reads candidates from the log
      * @param isOpenTransaction by the offset of its half message
+     * @param isRolledBack of a half message; may read from the disk
      * @param duplicates counts them by topic
      * @param unverified counts by topic the ids whose first record retention has deleted
      */
@@ -81,6 +83,7 @@ public final class Deduplicator implements MasterService {
             LongSupplier maxIds,
             Executor lookups,
             LongPredicate isOpenTransaction,
+            Predicate<MessageRecord> isRolledBack,
             ObjLongConsumer<String> duplicates,
             ObjLongConsumer<String> unverified,
             LogLimiter logLimiter,
@@ -280,6 +283,9 @@ public final class Deduplicator implements MasterService {
             DedupId id = send.ids.get(i);
             int earlier = id == null || first == null ? i : first.getOrDefault(id, i);
             MessageRecord record = id == null || stored.isEmpty() ? null : stored.get(id);
+            if (id != null && record != null && send.recovered == null && isFreeAgain(id, message, record)) {
+                record = null;
+            }
             if (id != null && record != null && Repeats.isRepeat(id, message, record.toMessage())) {
                 if (send.recovered == null) {
                     verdict.addRepeat(i, originalOf(id, message, send.isHalf, record));
@@ -297,6 +303,24 @@ public final class Deduplicator implements MasterService {
             }
         }
         return verdict;
+    }
+
+    /** A rollback frees an idempotency key for a new message, but not for a repeat of the half message itself. */
+    private boolean isFreeAgain(DedupId id, Message message, MessageRecord first) {
+        return id.isIdempotencyKey()
+                && isHalf(first)
+                && !haveOneUniqueKey(message, first)
+                && context.isRolledBack.test(first);
+    }
+
+    private static boolean isHalf(MessageRecord record) {
+        return record.topic().equals(TransactionFormat.HALF_TOPIC);
+    }
+
+    private static boolean haveOneUniqueKey(Message message, MessageRecord first) {
+        return Objects.equals(
+                MessageProperties.get(message.properties(), MessageProperties.UNIQUE_KEY),
+                MessageProperties.get(first.properties(), MessageProperties.UNIQUE_KEY));
     }
 
     private static Map<DedupId, Integer> firstPositions(Send send) {
@@ -324,7 +348,9 @@ public final class Deduplicator implements MasterService {
                     && wanted.contains(id)
                     && window > 0
                     && context.clock.wallMillis() < record.storeMillis() + window) {
-                stored.putIfAbsent(id, record);
+                // After a rollback, a later message has taken over the idempotency key.
+                stored.merge(
+                        id, record, (earlier, later) -> id.isIdempotencyKey() && isHalf(earlier) ? later : earlier);
             }
         }
         return stored;
@@ -355,16 +381,14 @@ public final class Deduplicator implements MasterService {
     }
 
     private void checkTransaction(DedupId id, Message message, boolean isHalf, MessageRecord first) {
-        boolean wasHalf = first.topic().equals(TransactionFormat.HALF_TOPIC);
+        boolean wasHalf = isHalf(first);
         if (!isHalf && !wasHalf) {
             return;
         }
         // Two transactions must not share a half message: the rollback of one would drop the message of the other.
-        if (isHalf != wasHalf
-                || !Objects.equals(
-                        MessageProperties.get(message.properties(), MessageProperties.UNIQUE_KEY),
-                        MessageProperties.get(first.properties(), MessageProperties.UNIQUE_KEY))) {
-            throw illegal("its " + id + " is in use, and a transaction cannot share its id; use another one");
+        if (isHalf != wasHalf || !haveOneUniqueKey(message, first)) {
+            throw illegal("its " + id + " is in use, and a transaction cannot share its id; use another one, or"
+                    + " wait until the first message has been rolled back");
         }
         if (!context.isOpenTransaction.test(first.physicalOffset())) {
             throw illegal("the transaction with its " + id + " has ended; create a new message for a new transaction");

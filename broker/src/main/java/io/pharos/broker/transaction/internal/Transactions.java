@@ -2,6 +2,7 @@ package io.pharos.broker.transaction.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.message.internal.StoreResponses;
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.broker.storage.internal.MessageLookup;
@@ -12,11 +13,13 @@ import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.Appended;
+import io.pharos.store.KeyQuery;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import io.pharos.store.internal.queue.Cutoff;
@@ -37,6 +40,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,6 +168,30 @@ public final class Transactions {
     public boolean isUndecided(long physicalOffset) {
         OpenTransaction open = table.find(physicalOffset, null);
         return open != null && open.claim.get() == null;
+    }
+
+    /** Whether a half message is known to be rolled back. A discarded one may still commit. May read from the disk. */
+    public boolean isRolledBack(MessageRecord half) {
+        OpenTransaction open = table.find(half.physicalOffset(), null);
+        if (open != null) {
+            OpenTransaction.Claim claim = open.claim.get();
+            return claim != null && claim.decision() == Decision.ROLLBACK;
+        }
+        String id = MessageProperties.get(half.properties(), MessageProperties.UNIQUE_KEY);
+        String topic = MessageProperties.get(half.properties(), MessageProperties.REAL_TOPIC);
+        if (id == null || topic == null) {
+            return false;
+        }
+        TransactionTable.Ended ended = table.ended(id);
+        if (ended != null && ended.decision() != Decision.DISCARD) {
+            return ended.decision() == Decision.ROLLBACK;
+        }
+        // The decision is no longer in memory, but a commit has left its message in the key index.
+        return discarded.isDecided(half.queueOffset())
+                && store.settings().keyIndex().enabled()
+                && Stream.of(topic, TimerFormat.TOPIC, DelayLevels.TOPIC)
+                        .map(stored -> store.find(KeyQuery.of(stored, id, 1)))
+                        .allMatch(found -> found.messages().isEmpty() && found.unsearchedToMillis() < 0);
     }
 
     /** Ends the transaction that a producer names by its offsets. {@code checkTopic} throws unless the producer may send to it. */

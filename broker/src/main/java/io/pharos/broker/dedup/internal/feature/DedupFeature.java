@@ -86,6 +86,7 @@ public final class DedupFeature implements Feature, MasterService {
                         () -> context.config().get().get(BrokerKeys.DEDUP_MAX_IDS),
                         lookups,
                         transactions::isUndecided,
+                        transactions::isRolledBack,
                         metrics.counter("pharos_duplicate_messages_total", "Repeated messages that were not stored."),
                         metrics.counter(
                                 "pharos_dedup_unverified_total",

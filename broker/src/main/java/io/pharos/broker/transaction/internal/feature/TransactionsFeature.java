@@ -42,6 +42,7 @@ import io.pharos.protocol.broker.ResumeCheckHalfMessage;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
@@ -217,6 +218,11 @@ public final class TransactionsFeature implements Feature {
     /** Whether the half message at a commit log offset still waits for its decision. */
     public boolean isUndecided(long physicalOffset) {
         return transactions.isUndecided(physicalOffset);
+    }
+
+    /** Whether a half message is known to be rolled back. May read from the disk. */
+    public boolean isRolledBack(MessageRecord half) {
+        return transactions.isRolledBack(half);
     }
 
     private void ended(String topic, Decision decision, long ageMillis) {
