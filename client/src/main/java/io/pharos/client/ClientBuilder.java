@@ -19,6 +19,7 @@ import io.pharos.protocol.route.Names;
 import io.pharos.remoting.TlsClientConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class ClientBuilder {
     private @Nullable TlsClientConfig tls;
     private @Nullable Credential credential;
     private @Nullable String traceTopic;
-    private @Nullable OpenTelemetryTracing tracing;
+    private @Nullable Function<Namespace, Observer> tracing;
 
     ClientBuilder(String addresses) {
         nameServers = Stream.of(addresses.split("[;,]", -1))
@@ -121,7 +122,13 @@ public final class ClientBuilder {
 
     /** Makes OpenTelemetry spans for sends and deliveries, and carries their context in message properties. */
     public ClientBuilder tracing(OpenTelemetryTracing value) {
-        tracing = value;
+        tracing = value::observer;
+        return this;
+    }
+
+    /** As {@link #tracing}, through Micrometer's Observation API. The later of the two calls counts. */
+    public ClientBuilder observations(MicrometerTracing value) {
+        tracing = value::observer;
         return this;
     }
 
@@ -172,7 +179,7 @@ public final class ClientBuilder {
                     routes,
                     timer,
                     traces,
-                    tracing == null ? records : new BothObservers(tracing.observer(prefix), records));
+                    tracing == null ? records : new BothObservers(tracing.apply(prefix), records));
         } catch (RuntimeException failure) {
             timer.close();
             throw failure;

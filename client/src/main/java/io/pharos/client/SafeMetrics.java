@@ -1,7 +1,10 @@
 package io.pharos.client;
 
 import io.pharos.client.metrics.ClientMetrics;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +47,13 @@ final class SafeMetrics implements ClientMetrics {
     @Override
     public void consumerRequestFailed(String group) {
         run(() -> metrics.consumerRequestFailed(group));
+    }
+
+    @Override
+    public Runnable watchLag(String group, String topic, LongSupplier lag) {
+        List<Runnable> removal = new ArrayList<>();
+        run(() -> removal.add(metrics.watchLag(group, topic, lag)));
+        return () -> removal.forEach(this::run);
     }
 
     private void run(Runnable measurement) {

@@ -1,41 +1,41 @@
 package com.example;
 
-import io.pharos.spring.PharosListener;
 import io.pharos.spring.PharosTemplate;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
-import org.springframework.web.bind.annotation.GetMapping;
+import jakarta.validation.constraints.NotBlank;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.http.HttpStatus;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Places orders in the topic {@code orders}, and ships them as the group {@code shipping}. */
+/** Stores each order in the database and sends it to the topic {@code orders}. Both happen, or neither. */
 @RestController
 class Orders {
-    private final Set<String> shipped = new ConcurrentSkipListSet<>();
     private final PharosTemplate pharos;
+    private final JdbcTemplate database;
 
-    record Order(String id) {}
+    record Order(@NotBlank String id) {}
 
-    Orders(PharosTemplate pharos) {
+    Orders(PharosTemplate pharos, JdbcTemplate database) {
         this.pharos = pharos;
+        this.database = database;
     }
 
-    /** A caller may repeat the request: a topic with a deduplication window stores each order once. */
     @PostMapping("/orders/{id}")
+    @Transactional
     String place(@PathVariable String id) {
-        return pharos.send(pharos.message("orders", new Order(id)).withIdempotencyKey(id))
+        database.update("INSERT INTO orders (id) VALUES (?)", id);
+        return pharos.sendInTransaction(pharos.message("orders", new Order(id)).withIdempotencyKey(id))
                 .messageId();
     }
 
-    @PharosListener(topics = "orders", group = "shipping", batch = true)
-    void ship(List<Order> orders) {
-        orders.forEach(order -> shipped.add(order.id()));
-    }
-
-    @GetMapping("/shipped")
-    List<String> shipped() {
-        return List.copyOf(shipped);
+    @ExceptionHandler(DuplicateKeyException.class)
+    @ResponseStatus(HttpStatus.CONFLICT)
+    String alreadyPlaced() {
+        return "the order exists";
     }
 }

@@ -1,4 +1,4 @@
-/** A Spring Boot application that places orders in a topic and ships them. */
+/** A Spring Boot application that places orders in transactions and ships them. */
 @NullMarked
 package com.example;
 

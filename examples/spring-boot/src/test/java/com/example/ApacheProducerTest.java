@@ -20,6 +20,6 @@ class ApacheProducerTest extends WithPharos {
             producer.shutdown();
         }
 
-        await().atMost(TIMEOUT).until(() -> orders.shipped().contains("order-2"));
+        await().atMost(TIMEOUT).until(() -> shipping.shipped().contains("order-2"));
     }
 }

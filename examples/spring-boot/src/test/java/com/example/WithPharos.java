@@ -11,11 +11,11 @@ import org.springframework.boot.test.context.SpringBootTest;
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
             "pharos.request-timeout=1m",
-            "pharos.listener.max-retries=2",
+            "spring.test.observability.auto-configure=true",
             "management.endpoint.health.show-details=always",
             "spring.jackson.mapper.accept-case-insensitive-properties=true"
         })
-@EmbeddedPharos(topics = "orders", topicAttributes = "dedup.window=10m")
+@EmbeddedPharos
 abstract class WithPharos {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -23,5 +23,5 @@ abstract class WithPharos {
     PharosExtension servers;
 
     @Autowired
-    Orders orders;
+    Shipping shipping;
 }

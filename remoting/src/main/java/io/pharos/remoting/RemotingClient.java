@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ public final class RemotingClient implements AutoCloseable {
     private final Shared shared;
     private final EventLoopGroup group;
     private final WorkerPool resolver;
-    private final @Nullable SslContext tls;
+    private final @Nullable Supplier<SslContext> tls;
     private final Transport transport = Transport.best();
     private final ConcurrentHashMap<String, CompletableFuture<ChannelConnection>> connections =
             new ConcurrentHashMap<>();
@@ -287,7 +288,7 @@ public final class RemotingClient implements AutoCloseable {
         @Override
         protected void initChannel(Channel channel) {
             if (tls != null) {
-                SslHandler handler = tls.newHandler(channel.alloc(), target.getHostString(), target.getPort());
+                SslHandler handler = tls.get().newHandler(channel.alloc(), target.getHostString(), target.getPort());
                 // Netty 4.2 checks the host name by default, and 4.1 does not. An empty algorithm turns the check off.
                 SSLParameters parameters = handler.engine().getSSLParameters();
                 parameters.setEndpointIdentificationAlgorithm(

@@ -2,6 +2,8 @@ package io.pharos.remoting;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param ciphers enabled cipher suites; empty for the JDK's choice
  * @param verifyHostName whether a server's certificate must name the host or IP address that was called; needs
  *     {@code authServer}
+ * @param context provides the trusted authorities and the client's certificate for each new connection, instead of the
+ *     files; null to use the files
  */
 public record TlsClientConfig(
         boolean authServer,
@@ -29,7 +33,20 @@ public record TlsClientConfig(
         @Nullable String keyPassword,
         List<String> protocols,
         List<String> ciphers,
-        boolean verifyHostName) {
+        boolean verifyHostName,
+        @Nullable Supplier<SSLContext> context) {
+    /** With PEM files. */
+    public TlsClientConfig(
+            boolean authServer,
+            @Nullable Path trust,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable String keyPassword,
+            List<String> protocols,
+            List<String> ciphers,
+            boolean verifyHostName) {
+        this(authServer, trust, certificate, key, keyPassword, protocols, ciphers, verifyHostName, null);
+    }
 
     /** Without host name verification. */
     public TlsClientConfig(
@@ -51,6 +68,10 @@ public record TlsClientConfig(
             throw new IllegalArgumentException(
                     "host name verification needs verified certificates; use TlsClientConfig.trusting");
         }
+        if (context != null && (!authServer || trust != null || certificate != null || key != null)) {
+            throw new IllegalArgumentException(
+                    "an SSLContext has its own certificates; use either TlsClientConfig.using or PEM files");
+        }
         protocols = List.copyOf(protocols);
         ciphers = List.copyOf(ciphers);
     }
@@ -65,14 +86,25 @@ public record TlsClientConfig(
         return new TlsClientConfig(true, authorities, null, null, null, List.of(), List.of());
     }
 
+    /**
+     * Uses the application's key stores. Each new connection calls the supplier, which must not block.
+     *
+     * @param protocols enabled versions; empty for TLS 1.3 and 1.2
+     * @param ciphers enabled cipher suites; empty for the default ones
+     */
+    public static TlsClientConfig using(Supplier<SSLContext> context, List<String> protocols, List<String> ciphers) {
+        return new TlsClientConfig(true, null, null, null, null, protocols, ciphers, false, context);
+    }
+
     /** Returns a copy with a client certificate, whose key is not encrypted. */
     public TlsClientConfig withCertificate(Path ownCertificate, Path ownKey) {
-        return new TlsClientConfig(authServer, trust, ownCertificate, ownKey, null, protocols, ciphers, verifyHostName);
+        return new TlsClientConfig(
+                authServer, trust, ownCertificate, ownKey, null, protocols, ciphers, verifyHostName, context);
     }
 
     /** Returns a copy in which a server's certificate must name the host or IP address that was called, as in HTTPS. */
     public TlsClientConfig verifyingHostName() {
-        return new TlsClientConfig(authServer, trust, certificate, key, keyPassword, protocols, ciphers, true);
+        return new TlsClientConfig(authServer, trust, certificate, key, keyPassword, protocols, ciphers, true, context);
     }
 
     @Override

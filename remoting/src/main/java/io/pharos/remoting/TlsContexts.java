@@ -1,6 +1,9 @@
 package io.pharos.remoting;
 
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -23,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +97,24 @@ final class TlsContexts {
     }
 
     /** The context of a client; always the JDK's TLS, as Apache RocketMQ's clients. */
-    static SslContext ofClient(TlsClientConfig config) throws IOException {
+    static Supplier<SslContext> ofClient(TlsClientConfig config) throws IOException {
+        Supplier<SSLContext> own = config.context();
+        if (own == null) {
+            SslContext fromFiles = fromFiles(config);
+            return () -> fromFiles;
+        }
+        return () -> new JdkSslContext(
+                own.get(),
+                true,
+                config.ciphers().isEmpty() ? null : config.ciphers(),
+                IdentityCipherSuiteFilter.INSTANCE,
+                (ApplicationProtocolConfig) null,
+                ClientAuth.NONE,
+                (config.protocols().isEmpty() ? MODERN : config.protocols()).toArray(String[]::new),
+                false);
+    }
+
+    private static SslContext fromFiles(TlsClientConfig config) throws IOException {
         try {
 
             SslContextBuilder builder = SslContextBuilder.forClient()

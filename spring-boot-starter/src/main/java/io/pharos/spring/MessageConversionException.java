@@ -2,7 +2,7 @@ package io.pharos.spring;
 
 import org.jspecify.annotations.Nullable;
 
-/** A payload cannot be written, or a message cannot be read as the type that its listener declares. */
+/** A payload cannot be written, or a message cannot be read as its listener's parameters, or fails their validation. */
 public final class MessageConversionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,7 @@
 package io.pharos.spring;
 
+import io.pharos.client.consumer.Acknowledgment;
+import io.pharos.client.consumer.ListenerErrorHandler;
 import io.pharos.client.message.ReceivedMessage;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -8,12 +10,15 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes a {@code void} method of a singleton bean the consumer of a group. Returning acknowledges the message. Throwing
- * has it retried, and after the last retry it becomes a dead letter that names the exception.
+ * Makes a method of a singleton bean the consumer of a group. Returning acknowledges the message. Throwing has it retried,
+ * and after the last retry it becomes a dead letter that names the exception.
  *
- * <p>The first parameter is the payload: a {@code String}, a {@code byte[]}, the {@link ReceivedMessage}, or any type
- * that the {@link PharosMessageConverter} reads. A second parameter may take the {@link ReceivedMessage}. In a batch
- * listener, each is a {@code List} of these.
+ * <p>One parameter may be the payload: a {@code String}, a {@code byte[]}, any type that the {@link PharosMessageConverter}
+ * reads, or Spring's {@code Message} of such a type. {@code @Valid} validates it. Other parameters take the
+ * {@link ReceivedMessage}, a {@code @Header} (see {@link PharosHeaders}) or all {@code @Headers}. In a batch listener, each
+ * is a {@code List} of these. With an {@link Acknowledgment} parameter, returning does not acknowledge.
+ *
+ * <p>A return value is sent to the topics of {@code @SendTo}, or else as the reply to a request.
  *
  * <p>Text attributes may contain {@code ${...}} placeholders and <code>#{...}</code> expressions. An empty one takes its
  * value from {@code pharos.listener.*}.
@@ -57,6 +62,27 @@ public @interface PharosListener {
 
     /** The number of retries before a message becomes a dead letter. */
     String maxRetries() default "";
+
+    /** The delay of a retry, such as {@code "5s"}. */
+    String retryDelay() default "";
+
+    /** Makes the {@link #retryDelay} double with each retry, up to this duration. */
+    String maxRetryDelay() default "";
+
+    /** Exceptions, or causes of exceptions, that make a message a dead letter without a retry. They add to the property. */
+    Class<? extends Throwable>[] deadLetterOn() default {};
+
+    /** The name of a {@link ListenerErrorHandler} bean. */
+    String errorHandler() default "";
+
+    /** The time for a call and its acknowledgment, such as {@code "30s"}. A longer call is interrupted, and is retried. */
+    String timeout() default "";
+
+    /** Where to start without a stored offset: {@code earliest}, {@code latest}, or a time such as {@code 2030-01-31T00:00:00Z}. */
+    String startFrom() default "";
+
+    /** A name in {@code pharos.connections.*}, for another cluster or other credentials. */
+    String connection() default "";
 
     /** Whether the listener starts with the application. Otherwise, start it in the {@link PharosListenerRegistry}. */
     String autoStartup() default "";

@@ -2,14 +2,19 @@ package io.pharos.spring;
 
 import io.pharos.client.error.PharosException;
 import io.pharos.client.message.Message;
+import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.Transaction;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.spring.internal.Envelopes;
+import io.pharos.spring.internal.HeaderMapping;
+import io.pharos.spring.internal.Payloads;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Converts payloads and sends them. Thread-safe. A failed send throws a {@link PharosException}. */
@@ -25,7 +30,8 @@ public class PharosTemplate {
 
     /**
      * Makes a message, to which you can add a tag, keys or a delay. A {@code String} becomes a UTF-8 body, a {@code byte[]}
-     * or a {@code ByteBuffer} stays as it is, and any other payload is converted.
+     * or a {@code ByteBuffer} stays as it is, and any other payload is converted. The headers of Spring's
+     * {@code Message} become properties, and the settings that {@link PharosHeaders} names.
      *
      * @throws MessageConversionException if the payload cannot be converted
      */
@@ -40,6 +46,9 @@ public class PharosTemplate {
             return Message.of(topic, remaining);
         }
         if (Envelopes.isEnvelope(payload.getClass())) {
+            if (payload instanceof org.springframework.messaging.Message<?> spring) {
+                return HeaderMapping.addTo(message(topic, spring.getPayload()), spring.getHeaders());
+            }
             throw new MessageConversionException(
                     "the payload is itself a message; pass its body(), or call send(message) without a topic", null);
         }
@@ -67,10 +76,25 @@ public class PharosTemplate {
     }
 
     /**
-     * Sends a message that is delivered only if the thread's Spring transaction commits. If the broker misses the outcome,
-     * it asks the {@link TransactionChecker} bean, so store the receipt's message id in the same transaction.
+     * Sends a request, and waits for the value that its listener returns. The topic must exist.
      *
-     * <p>If a check has already rolled the message back, the commit of the Spring transaction throws an
+     * @throws ReplyTimeoutException if no reply arrives in time
+     * @throws MessageConversionException if the reply cannot be read as this type
+     */
+    public <T> T request(String topic, Object payload, Class<T> replyType, Duration timeout) {
+        Function<ReceivedMessage, Object> reader = Payloads.reader(replyType, converter);
+        // A primitive type cannot cast its own wrapper.
+        @SuppressWarnings("unchecked")
+        T reply = (T) reader.apply(producer.request(message(topic, payload), timeout));
+        return reply;
+    }
+
+    /**
+     * Sends a message that is delivered only if the thread's Spring transaction commits. If the broker misses the outcome,
+     * it asks the application. With {@code pharos.producer.transaction-table}, that table has the answer. For a
+     * {@link TransactionChecker} bean of your own, store the receipt's message id in the same transaction.
+     *
+     * <p>If such a bean has already rolled the message back, the commit of the Spring transaction throws an
      * {@link IllegalStateException}, although the database has committed.
      *
      * @throws IllegalStateException if no transaction is active, or there is no checker

@@ -1,14 +1,22 @@
 package io.pharos.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
 import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.junit.PharosExtension;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +24,7 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class ObservabilityTest extends StarterFixture {
     static class Listeners {
@@ -47,6 +56,69 @@ class ObservabilityTest extends StarterFixture {
                                                 .count()
                                         == 1);
                     });
+                });
+    }
+
+    /** Propagates a trace id as Micrometer Tracing's handlers do. The example application has the real ones. */
+    private static final class TraceIds implements ObservationHandler<Observation.Context> {
+        final List<String> ended = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void onStart(Observation.Context context) {
+            if (context instanceof SenderContext<?> sender) {
+                inject(
+                        sender,
+                        requireNonNull(context.getParentObservation())
+                                .getContextView()
+                                .getName());
+            }
+        }
+
+        private static <C> void inject(SenderContext<C> sender, String id) {
+            sender.getSetter().set(sender.getCarrier(), "traceparent", id);
+        }
+
+        private static <C> @Nullable String extract(ReceiverContext<C> receiver) {
+            return receiver.getGetter().get(requireNonNull(receiver.getCarrier()), "traceparent");
+        }
+
+        @Override
+        public void onStop(Observation.Context context) {
+            ended.add(context.getContextualName()
+                    + (context instanceof ReceiverContext<?> receiver ? " in " + extract(receiver) : ""));
+            throw new IllegalStateException("a broken handler must not fail a message");
+        }
+
+        @Override
+        public boolean supportsContext(Observation.Context context) {
+            return context.getName().startsWith("pharos.");
+        }
+    }
+
+    @Test
+    void traceRunsFromTheSenderToBothKindsOfListener() {
+        TraceIds handler = new TraceIds();
+        ObservationRegistry registry = ObservationRegistry.create();
+        registry.observationConfig().observationHandler(handler);
+        ApplicationContextRunner observed = application.withBean(ObservationRegistry.class, () -> registry);
+
+        observed.run(context -> context.getBean(PharosTemplate.class).send(topic, "without a tracer"));
+        assertThat(handler.ended).isEmpty();
+        observed.withBean(Listeners.class)
+                .withPropertyValues("pharos.observation-enabled=true")
+                .run(context -> {
+                    Observation.createNotStarted("checkout", registry).observe(() -> {
+                        context.getBean(PharosTemplate.class).send(topic, "x");
+                    });
+
+                    String process = "process " + topic + " in ";
+                    await().untilAsserted(() -> assertThat(handler.ended)
+                            .containsExactlyInAnyOrder(
+                                    "send " + topic,
+                                    process + "null",
+                                    process + "null",
+                                    process + "checkout",
+                                    process + "checkout"));
                 });
     }
 

@@ -3,6 +3,7 @@ package io.pharos.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.pharos.client.consumer.Acknowledgment;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
@@ -10,6 +11,7 @@ import io.pharos.client.producer.TransactionChecker;
 import io.pharos.testkit.TestPorts;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,14 +25,16 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.scheduling.annotation.Async;
 
 /** A mistake fails the startup, with its cause and a remedy. */
 class StartupErrorsTest extends StarterFixture {
     static class Returns {
         @PharosListener(topics = "t", group = "g")
-        String on(String text) {
-            return text;
+        CompletableFuture<String> on(String text) {
+            return CompletableFuture.completedFuture(text);
         }
     }
 
@@ -105,6 +109,64 @@ class StartupErrorsTest extends StarterFixture {
         void on(String text) {}
     }
 
+    static class VoidSendTo {
+        @PharosListener(topics = "t", group = "g")
+        @SendTo("out")
+        void on(String text) {}
+    }
+
+    static class SendsToItself {
+        @PharosListener(topics = "t", group = "g")
+        @SendTo("t")
+        String on(String text) {
+            return text;
+        }
+    }
+
+    static class BatchReplies {
+        @PharosListener(topics = "t", group = "g", batch = true)
+        String on(List<String> texts) {
+            return "";
+        }
+    }
+
+    static class ManualReturns {
+        @PharosListener(topics = "t", group = "g")
+        String on(String text, Acknowledgment acknowledgment) {
+            return text;
+        }
+    }
+
+    static class OptionalPrimitive {
+        @PharosListener(topics = "t", group = "g")
+        void on(@Header(name = "h", required = false) int value) {}
+    }
+
+    static class UnknownHandler {
+        @PharosListener(topics = "t", group = "g", errorHandler = "absent")
+        void on(String text) {}
+    }
+
+    static class UnknownConnection {
+        @PharosListener(topics = "t", group = "g", connection = "absent")
+        void on(String text) {}
+    }
+
+    static class DelayWithoutUnit {
+        @PharosListener(topics = "t", group = "g", retryDelay = "5")
+        void on(String text) {}
+    }
+
+    static class PopFromATime {
+        @PharosListener(topics = "t", group = "g", pop = true, startFrom = "2020-01-01T00:00:00Z")
+        void on(String text) {}
+    }
+
+    static class BroadcastDeadLetters {
+        @PharosListener(topics = "t", group = "g", broadcast = true, deadLetterOn = Exception.class)
+        void on(String text) {}
+    }
+
     static class Valid {
         @PharosListener(topics = "${topic}", group = "${group}")
         void on(String text) {}
@@ -124,6 +186,16 @@ class StartupErrorsTest extends StarterFixture {
                 arguments(UnknownPlaceholder.class, "missing"),
                 arguments(UnknownBean.class, "Expression"),
                 arguments(TakesEnvelope.class, "or a ReceivedMessage"),
+                arguments(VoidSendTo.class, "nothing to send"),
+                arguments(SendsToItself.class, "its own results"),
+                arguments(BatchReplies.class, "add @SendTo"),
+                arguments(ManualReturns.class, "before you acknowledge"),
+                arguments(OptionalPrimitive.class, "use its wrapper"),
+                arguments(UnknownHandler.class, "ListenerErrorHandler"),
+                arguments(UnknownConnection.class, "pharos.connections.absent"),
+                arguments(DelayWithoutUnit.class, "with a unit"),
+                arguments(PopFromATime.class, "use earliest or latest"),
+                arguments(BroadcastDeadLetters.class, "no dead letters"),
                 arguments(BadGroup.class, "group [a b]"));
     }
 
@@ -131,10 +203,10 @@ class StartupErrorsTest extends StarterFixture {
     @MethodSource("invalidListeners")
     void invalidListenerIsNamed(Class<?> listener, String remedy) {
         application
-                .withBean(listener)
+                .withBean("orders", listener)
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasMessageContainingAll(listener.getName() + ".on is invalid", remedy));
+                        .hasMessageContainingAll(listener.getName() + ".on is invalid", "bean [orders]", remedy));
     }
 
     @ParameterizedTest
@@ -200,6 +272,12 @@ class StartupErrorsTest extends StarterFixture {
         "pharos.tls-verify-host-name=true, set pharos.tls-ca too",
         "pharos.tls-ca=missing.pem, 'pharos.tls-ca is [missing.pem], which cannot be read'",
         "pharos.tls-ca=classpath:missing.pem, 'pharos.tls-ca is [classpath:missing.pem], which cannot be read'",
+        "pharos.ssl-bundle=absent, define it in spring.ssl.bundle",
+        "pharos.connections.audit.access-key=shop, pharos.connections.audit.secret-key is set",
+        "pharos.connections.audit.tls-ca=ca.pem, pharos.connections.audit.tls-ca",
+        "pharos.connections.audit.tls-verify-host-name=true, set pharos.connections.audit.ssl-bundle",
+        "pharos.listener.dead-letter-on=java.lang.String, list only exceptions",
+        "pharos.listener.max-retry-delay=1m, set retryDelay",
         "pharos.request-timeout=3, write 3s or 3ms",
         "pharos.listener.pop-invisible-time=60, write 60s or 60ms",
         "pharos.listener.prefetch-size=32, write 32MB or 32B",
@@ -218,7 +296,14 @@ class StartupErrorsTest extends StarterFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"PHAROS_TLS_CA_FILE", "PHAROS_TLS_ENABLED", "PHAROS_SSL_CA", "PHAROS_ACCESS_KEY_ID"})
+    @ValueSource(
+            strings = {
+                "PHAROS_TLS_CA_FILE",
+                "PHAROS_TLS_ENABLED",
+                "PHAROS_SSL_CA",
+                "PHAROS_ACCESS_KEY_ID",
+                "PHAROS_CONNECTIONS_AUDIT_SSL"
+            })
     void misspeltSecurityVariableIsNamed(String name) {
         withVariables(Map.of(name, "x"))
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name + " is not a property"));
@@ -233,6 +318,13 @@ class StartupErrorsTest extends StarterFixture {
                         .getPropertySources()
                         .replace(source, new MapPropertySource(source, Map.of(name, "x"))))
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name + " is not a property"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PHAROS_CONNECTIONS_AUDIT_ACCESSKEY", "PHAROS_CONNECTIONS_AUDIT_ACCESS_KEY"})
+    void variableOfAConnectionIsRead(String name) {
+        withVariables(Map.of(name, "x"))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("audit.secret-key is set"));
     }
 
     @Test

@@ -67,6 +67,9 @@ final class AssignedQueue {
     @Nullable
     String logId;
 
+    /** The end of the queue in the last pull response. */
+    long maxOffset = UNKNOWN;
+
     long lastPullNanos;
     boolean locking;
     boolean locked;
@@ -181,6 +184,15 @@ final class AssignedQueue {
     /** The lowest offset that has not been processed: the one to commit. */
     long consumedOffset() {
         return unacknowledged.isEmpty() ? position() : unacknowledged.first();
+    }
+
+    boolean knowsLag() {
+        return maxOffset != UNKNOWN && pullOffset != UNKNOWN && fetchFailure == null;
+    }
+
+    /** The messages from the lowest unprocessed one to the end of the queue. */
+    long lag() {
+        return Math.max(0, maxOffset - consumedOffset());
     }
 
     long bufferedBytes() {

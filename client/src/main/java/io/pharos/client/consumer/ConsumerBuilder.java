@@ -8,13 +8,18 @@ import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.TagExpressions;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.route.Names;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +35,10 @@ public final class ConsumerBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerBuilder.class);
     private static final int DEFAULT_RETRIES = 16;
     private static final int MAX_BATCH_SIZE = 10_000;
+    private static final Backoff POP_BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofHours(2));
+
+    /** As Apache RocketMQ's {@code consumeTimeout}. Without a limit, a forgotten acknowledgment would hold its queue. */
+    private static final Duration MANUAL_TIMEOUT = Duration.ofMinutes(15);
 
     private final ClientContext context;
     private final Observer observer;
@@ -47,6 +56,11 @@ public final class ConsumerBuilder {
     private int prefetchBytes = 32 << 20;
     private int retryDelayLevel;
     private @Nullable Duration listenerTimeout;
+    private @Nullable Backoff backoff;
+    private @Nullable ListenerErrorHandler errorHandler;
+    private final List<Class<? extends Throwable>> fatal = new ArrayList<>();
+    private @Nullable Duration popInvisibleTime;
+    private boolean startsPaused;
     private Duration localRetryDelay = Duration.ofSeconds(1);
     private Duration closeTimeout = Duration.ofSeconds(30);
 
@@ -157,6 +171,57 @@ public final class ConsumerBuilder {
         return this;
     }
 
+    /** The same delay for every retry of a listener. See {@link #retryDelay(Duration, Duration)}. */
+    public ConsumerBuilder retryDelay(Duration delay) {
+        return retryDelay(delay, delay);
+    }
+
+    /**
+     * A delay that doubles with each retry of a listener, up to a maximum. It replaces {@link #retryDelayLevel} and
+     * {@link #localRetryDelay}. A retry through the broker is then a timed message, which Apache RocketMQ 4 delivers at once.
+     */
+    public ConsumerBuilder retryDelay(Duration first, Duration max) {
+        Arguments.require(
+                Arguments.duration("retryDelay", first).compareTo(Arguments.duration("the maximum retry delay", max))
+                        <= 0,
+                "the maximum retry delay is shorter than the first one; raise it");
+        backoff = new Backoff(first, max);
+        return this;
+    }
+
+    /**
+     * A message becomes a dead letter without a retry if its listener throws this type, or an exception that is caused by
+     * it. Repeatable.
+     */
+    public ConsumerBuilder deadLetterOn(Class<? extends Throwable> type) {
+        fatal.add(Objects.requireNonNull(type));
+        return this;
+    }
+
+    /** Decides about each message whose listener has failed. */
+    public ConsumerBuilder errorHandler(ListenerErrorHandler value) {
+        errorHandler = Objects.requireNonNull(value);
+        return this;
+    }
+
+    /**
+     * The listener gets its messages by pop, so that any number of consumers can share a queue. A call has at most 32
+     * messages. The retry delay doubles from 10 s to 2 h by default, and the group's {@code retryMaxTimes} applies too.
+     *
+     * @param invisibleTime after which the messages of a consumer that has crashed are delivered again; a running consumer
+     *     renews it
+     */
+    public ConsumerBuilder usePop(Duration invisibleTime) {
+        popInvisibleTime = Arguments.duration("invisibleTime", invisibleTime);
+        return this;
+    }
+
+    /** The listener is not called until {@link PushConsumer#resume}. */
+    public ConsumerBuilder paused() {
+        startsPaused = true;
+        return this;
+    }
+
     /**
      * A listener's dead letters name its last exception in the property {@link ReceivedMessage#FAILURE_CAUSE}. Everyone
      * who may read the dead letters can then read the exception's message.
@@ -180,7 +245,8 @@ public final class ConsumerBuilder {
 
     /**
      * Interrupts a listener call that takes longer, and has its message retried. An ordered listener's queue still waits until
-     * the call returns. By default there is no limit.
+     * the call returns. A manual acknowledgment must also come within this time, by default 15 minutes. Other listeners have
+     * no limit by default.
      */
     public ConsumerBuilder listenerTimeout(Duration value) {
         listenerTimeout = Arguments.duration("listenerTimeout", value);
@@ -189,12 +255,13 @@ public final class ConsumerBuilder {
 
     /** Starts a consumer that calls the listener from several threads, in no particular order. */
     public PushConsumer listen(MessageListener listener) {
-        return push(ConsumerSettings.Mode.CONCURRENT, 1, messages -> listener.onMessage(messages.get(0)));
+        return push(
+                ConsumerSettings.Mode.CONCURRENT, 1, false, (messages, unused) -> listener.onMessage(messages.get(0)));
     }
 
     /** Starts a consumer that delivers the messages of each queue one at a time, in order. */
     public PushConsumer listenInOrder(MessageListener listener) {
-        return push(ConsumerSettings.Mode.ORDERED, 1, messages -> listener.onMessage(messages.get(0)));
+        return push(ConsumerSettings.Mode.ORDERED, 1, false, (messages, unused) -> listener.onMessage(messages.get(0)));
     }
 
     /**
@@ -204,17 +271,37 @@ public final class ConsumerBuilder {
      * @param maxMessages 1 to 10,000
      */
     public PushConsumer listenToBatches(int maxMessages, BatchListener listener) {
-        return push(ConsumerSettings.Mode.CONCURRENT, maxMessages, listener);
+        return push(
+                ConsumerSettings.Mode.CONCURRENT,
+                maxMessages,
+                false,
+                (messages, unused) -> listener.onMessages(messages));
     }
 
     /** As {@link #listenToBatches}, with one call at a time for each queue, in order. */
     public PushConsumer listenToBatchesInOrder(int maxMessages, BatchListener listener) {
-        return push(ConsumerSettings.Mode.ORDERED, maxMessages, listener);
+        return push(
+                ConsumerSettings.Mode.ORDERED, maxMessages, false, (messages, unused) -> listener.onMessages(messages));
+    }
+
+    /**
+     * As {@link #listenToBatches}, for a listener that acknowledges each call itself. Further calls do not wait for that,
+     * until several hundred messages are unacknowledged.
+     *
+     * @param maxMessages 1 for single messages
+     */
+    public PushConsumer listenManually(int maxMessages, AcknowledgingListener listener) {
+        return push(ConsumerSettings.Mode.CONCURRENT, maxMessages, true, listener);
+    }
+
+    /** As {@link #listenManually}, but the next call for a queue waits for the acknowledgment. */
+    public PushConsumer listenManuallyInOrder(int maxMessages, AcknowledgingListener listener) {
+        return push(ConsumerSettings.Mode.ORDERED, maxMessages, true, listener);
     }
 
     /** Starts a consumer that the application polls. Without a subscription, use {@link PollConsumer#assign}. */
     public PollConsumer startPolling() {
-        requireNoListenerTimeout();
+        requireNoListenerSettings();
         PollConsumer consumer = new PollConsumer(join(ConsumerSettings.Mode.POLL), observer);
         context.children().addConsumer(consumer, consumer::close);
         return consumer;
@@ -250,44 +337,77 @@ public final class ConsumerBuilder {
         return consumer;
     }
 
-    private void requireNoListenerTimeout() {
+    private void requireNoListenerSettings() {
         Arguments.require(listenerTimeout == null, "this consumer has no listener; remove listenerTimeout");
+        Arguments.require(
+                backoff == null && errorHandler == null && fatal.isEmpty() && popInvisibleTime == null && !startsPaused,
+                "this consumer has no listener; remove retryDelay, errorHandler, deadLetterOn, usePop and paused");
     }
 
     private PopConsumer pop(ConsumerSettings.Mode mode, @Nullable String liteClientId) {
-        requireNoListenerTimeout();
-        context.children().checkOpen();
-        Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
-        Arguments.require(!broadcast, "a pop consumer cannot broadcast; give each consumer its own group");
+        requireNoListenerSettings();
         Arguments.require(maxRetries == null, "pop retries are a setting of the group; set its retryMaxTimes");
-        Arguments.require(
-                start == null || start == StartPosition.EARLIEST || start == StartPosition.LATEST,
-                "a pop consumer cannot start at a time; reset the group's offsets instead");
-        PopConsumer consumer = new PopConsumer(context, settings(mode), observer, liteClientId);
-        try {
-            consumer.start(allowMissingTopics);
-        } catch (RuntimeException failure) {
-            consumer.close();
-            throw failure;
-        }
+        PopConsumer consumer = openPop(settings(mode), liteClientId, opened -> {});
         if (liteClientId == null) {
             context.children().addConsumer(consumer, consumer::close);
         }
         return consumer;
     }
 
-    private PushConsumer push(ConsumerSettings.Mode mode, int maxMessages, BatchListener listener) {
-        Arguments.inRange("maxMessages", maxMessages, 1, MAX_BATCH_SIZE);
+    private PopConsumer openPop(ConsumerSettings settings, @Nullable String liteClientId, Consumer<PopConsumer> check) {
+        context.children().checkOpen();
+        Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
+        Arguments.require(!broadcast, "a pop consumer cannot broadcast; give each consumer its own group");
+        Arguments.require(
+                start == null || start == StartPosition.EARLIEST || start == StartPosition.LATEST,
+                "a pop consumer cannot start at a time; reset the group's offsets instead");
+        PopConsumer consumer = new PopConsumer(context, settings, observer, liteClientId);
+        try {
+            consumer.start(allowMissingTopics);
+            check.accept(consumer);
+        } catch (RuntimeException failure) {
+            consumer.close();
+            throw failure;
+        }
+        return consumer;
+    }
+
+    private PushConsumer push(
+            ConsumerSettings.Mode mode, int maxMessages, boolean isManual, AcknowledgingListener listener) {
+        Arguments.inRange(
+                "maxMessages", maxMessages, 1, popInvisibleTime == null ? MAX_BATCH_SIZE : PopMessage.MAX_MESSAGES);
         Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
         Arguments.require(autoCommit, "a listener commits by returning; use startPolling for manual commits");
         int defaultRetries = mode == ConsumerSettings.Mode.ORDERED ? Integer.MAX_VALUE : DEFAULT_RETRIES;
-        Retries.Policy policy = new Retries.Policy(
-                maxRetries == null ? defaultRetries : maxRetries, retryDelayLevel, localRetryDelay, recordsCause);
-        PushConsumer consumer =
-                new PushConsumer(join(mode), policy, listener, maxMessages, threads, listenerTimeout, observer);
+        int retries = maxRetries == null ? defaultRetries : maxRetries;
+        Duration timeout = listenerTimeout == null && isManual ? MANUAL_TIMEOUT : listenerTimeout;
+        ListenerSpec spec =
+                new ListenerSpec(listener, isManual, maxMessages, threads, timeout, errorHandler, List.copyOf(fatal));
+        Dispatcher dispatcher = popInvisibleTime != null
+                ? popDispatcher(settings(mode), spec, retries, popInvisibleTime)
+                : new PullDispatcher(
+                        join(mode),
+                        new Retries.Policy(retries, retryDelayLevel, localRetryDelay, backoff, recordsCause),
+                        spec,
+                        observer);
+        PushConsumer consumer = new PushConsumer(dispatcher, context.children());
         context.children().addConsumer(consumer, consumer::close);
-        consumer.start();
+        if (startsPaused) {
+            consumer.pause();
+        }
+        dispatcher.start();
         return consumer;
+    }
+
+    private Dispatcher popDispatcher(
+            ConsumerSettings settings, ListenerSpec spec, int retries, Duration invisibleTime) {
+        Arguments.require(retryDelayLevel == 0, "pop has no delay levels; use retryDelay");
+        return new PopDispatcher(
+                context,
+                settings,
+                openPop(settings, null, PopConsumer::checkFilters),
+                new PopDelivery.Policy(retries, backoff == null ? POP_BACKOFF : backoff, recordsCause, invisibleTime),
+                new ListenerCalls(context, settings, spec, observer));
     }
 
     private GroupMember join(ConsumerSettings.Mode mode) {
@@ -306,7 +426,7 @@ public final class ConsumerBuilder {
 
     ConsumerSettings settings(ConsumerSettings.Mode mode) {
         SortedMap<String, Subscription> all = new TreeMap<>(subscriptions);
-        if (mode != ConsumerSettings.Mode.POLL && !broadcast) {
+        if (mode != ConsumerSettings.Mode.POLL && !broadcast && popInvisibleTime == null) {
             all.put(
                     Names.RETRY + group,
                     Subscription.toTags(

@@ -64,6 +64,7 @@ final class Fetcher {
                 && queue.pullOffset() != AssignedQueue.UNKNOWN
                 && context.nowNanos() - queue.lastPullNanos >= PROBE_NANOS) {
             handle(queue, "pull", pull(queue, 1, Duration.ZERO), result -> {
+                queue.maxOffset = result.offsets().maxOffset();
                 if (result.moved()) {
                     moved(queue, result);
                 }
@@ -128,6 +129,7 @@ final class Fetcher {
     private void pulled(AssignedQueue queue, PullResult result) {
         boolean isFirst = !queue.hasPulled;
         queue.hasPulled = true;
+        queue.maxOffset = result.offsets().maxOffset();
         if (result.moved()) {
             moved(queue, result);
             return;

@@ -1,15 +1,18 @@
 package io.pharos.client.consumer;
 
 import io.pharos.base.Scheduler;
+import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Heartbeats;
 import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Routes;
+import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
 import io.pharos.protocol.broker.GetConsumerStatus;
 import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.NotifyConsumerIdsChanged;
 import io.pharos.protocol.broker.ResetClientOffsets;
 import io.pharos.protocol.broker.Subscription;
@@ -19,6 +22,7 @@ import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +56,7 @@ final class GroupMember {
     private final Heartbeats heartbeats;
     private final Map<String, Rebalancer> rebalancers = new HashMap<>();
     private final Map<String, Scheduler.Cancellation> watches = new HashMap<>();
+    private final List<Runnable> lagMeters = new ArrayList<>();
     private Scheduler.Cancellation timer = () -> {};
     private boolean closed;
 
@@ -103,6 +108,40 @@ final class GroupMember {
             }
             timer = context.guard.every(TICK, this::tick);
         });
+        for (String topic : context.settings.subscriptions().keySet()) {
+            lagMeters.add(context.client
+                    .metrics()
+                    .watchLag(context.groupName(), context.client.namespace().unwrap(topic), () -> lag(topic)));
+        }
+    }
+
+    private long lag(String topic) {
+        return context.guard.get(() -> {
+            List<AssignedQueue> queues = context.queues.values().stream()
+                    .filter(queue -> !queue.revoked && queue.id.topic().equals(topic))
+                    .toList();
+            return queues.stream().allMatch(AssignedQueue::knowsLag)
+                    ? queues.stream().mapToLong(AssignedQueue::lag).sum()
+                    : ClientMetrics.UNKNOWN_LAG;
+        });
+    }
+
+    /** The state of an assigned queue, as the application names it. Call it under the lock. */
+    AssignedQueue assigned(MessageQueue id) {
+        checkOpen();
+        AssignedQueue queue = context.queues.get(context.client.namespace().wrap(id));
+        if (queue == null || queue.revoked) {
+            throw new InvalidArgumentException(
+                    id + " is not assigned to this consumer; a rebalance may have moved it, see assignment()");
+        }
+        return queue;
+    }
+
+    /** Call it under the lock. */
+    void checkOpen() {
+        if (inbox.isClosed()) {
+            throw new IllegalStateException("the consumer is closed; start a new one");
+        }
     }
 
     /** Waits for the first assignment and its start offsets, so that a message sent afterwards is received. */
@@ -190,6 +229,7 @@ final class GroupMember {
             return;
         }
         closed = true;
+        lagMeters.forEach(Runnable::run);
         context.guard.run(() -> {
             inbox.close();
             assignment.revokeAll();

@@ -12,6 +12,7 @@ final class Inbox {
     private final Deque<AssignedQueue> deliverable = new ArrayDeque<>();
     private final Condition changed;
     private boolean closed;
+    private boolean paused;
 
     Inbox(ConsumerContext context) {
         this.context = context;
@@ -31,8 +32,8 @@ final class Inbox {
     @Nullable
     AssignedQueue take(long timeoutNanos) {
         long remaining = timeoutNanos;
-        while (!closed && (!deliverable.isEmpty() || remaining > 0)) {
-            AssignedQueue queue = deliverable.poll();
+        while (!closed && ((!paused && !deliverable.isEmpty()) || remaining > 0)) {
+            AssignedQueue queue = paused ? null : deliverable.poll();
             if (queue != null) {
                 queue.listed = false;
                 if (isDeliverable(queue)) {
@@ -47,6 +48,12 @@ final class Inbox {
             }
         }
         return null;
+    }
+
+    /** While it is paused, {@link #take} waits. */
+    void setPaused(boolean value) {
+        paused = value;
+        changed.signalAll();
     }
 
     boolean isClosed() {

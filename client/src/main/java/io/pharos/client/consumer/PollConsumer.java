@@ -1,6 +1,5 @@
 package io.pharos.client.consumer;
 
-import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.Futures;
@@ -51,7 +50,7 @@ public final class PollConsumer implements AutoCloseable {
     public List<ReceivedMessage> poll(Duration timeout, int maxMessages) {
         Arguments.inRange("maxMessages", maxMessages, 1, Integer.MAX_VALUE);
         List<ReceivedMessage> polled = context.guard.get(() -> {
-            checkOpen();
+            member.checkOpen();
             pollingThread = Thread.currentThread();
             acknowledgePolled();
             List<ReceivedMessage> messages = new ArrayList<>();
@@ -70,7 +69,7 @@ public final class PollConsumer implements AutoCloseable {
 
     /** Replaces the queues of a consumer without subscriptions. It uses the group's offsets, but takes no part in rebalances. */
     public void assign(Collection<MessageQueue> queues) {
-        context.guard.run(this::checkOpen);
+        context.guard.run(member::checkOpen);
         Arguments.require(
                 context.settings.subscriptions().isEmpty(),
                 "a consumer with subscriptions gets its queues from the group; leave out subscribe to assign queues");
@@ -106,26 +105,27 @@ public final class PollConsumer implements AutoCloseable {
     /** The next poll resumes at this offset. The broker corrects an offset outside the queue. */
     public void seek(MessageQueue queue, long offset) {
         Arguments.require(offset >= 0, "an offset cannot be negative; use a StartPosition for the ends of a queue");
-        context.guard.run(() -> member.fetcher.seek(assigned(queue), offset));
+        context.guard.run(() -> member.fetcher.seek(member.assigned(queue), offset));
     }
 
     /** The next poll resumes at the queue's start, its end, or a time. */
     public void seek(MessageQueue queue, StartPosition position) {
-        seek(queue, Futures.join(context.guard.get(() -> member.offsets.lookUp(assigned(queue).id, position))));
+        seek(queue, Futures.join(context.guard.get(() -> member.offsets.lookUp(member.assigned(queue).id, position))));
     }
 
     /** The offset at which the next poll resumes. */
     public long position(MessageQueue queue) {
-        if (!member.await(context.client.startTimeout(), () -> assigned(queue).position() != AssignedQueue.UNKNOWN)) {
+        if (!member.await(
+                context.client.startTimeout(), () -> member.assigned(queue).position() != AssignedQueue.UNKNOWN)) {
             throw member.failure("the start offset of " + queue + " is not known yet; check its broker");
         }
-        return context.guard.get(() -> assigned(queue).position());
+        return context.guard.get(() -> member.assigned(queue).position());
     }
 
     /** Commits the position of every assigned queue, and waits until it is stored. */
     public void commit() {
         Futures.join(context.guard.get(() -> {
-            checkOpen();
+            member.checkOpen();
             acknowledgePolled();
             return Futures.all(context.queues.values().stream()
                     .map(member.offsets::commitIfChanged)
@@ -143,7 +143,7 @@ public final class PollConsumer implements AutoCloseable {
                 !context.settings.autoCommit(),
                 "the automatic commit would overwrite this offset; set manualCommit, or seek");
         Arguments.require(offset >= 0, "an offset cannot be negative");
-        CompletableFuture<?> stored = context.guard.get(() -> member.offsets.commit(assigned(queue), offset));
+        CompletableFuture<?> stored = context.guard.get(() -> member.offsets.commit(member.assigned(queue), offset));
         Futures.join(stored);
     }
 
@@ -163,21 +163,5 @@ public final class PollConsumer implements AutoCloseable {
     private void acknowledgePolled() {
         polledQueues.forEach(AssignedQueue::acknowledgePolled);
         polledQueues.clear();
-    }
-
-    private AssignedQueue assigned(MessageQueue id) {
-        checkOpen();
-        AssignedQueue queue = context.queues.get(context.client.namespace().wrap(id));
-        if (queue == null || queue.revoked) {
-            throw new InvalidArgumentException(
-                    id + " is not assigned to this consumer; a rebalance may have moved it, see assignment()");
-        }
-        return queue;
-    }
-
-    private void checkOpen() {
-        if (member.inbox.isClosed()) {
-            throw new IllegalStateException("the consumer is closed; start a new one");
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
+import io.pharos.client.internal.Namespace;
 import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
@@ -140,6 +141,16 @@ public final class PopConsumer implements AutoCloseable {
         if (settings.start() == StartPosition.LATEST) {
             routes.forEach(this::startAtEnd);
         }
+        if (liteClientId == null) {
+            settings.topics().forEach(this::publishLag);
+        }
+    }
+
+    private void publishLag(String topic) {
+        PopLag lag = new PopLag(context, rpc, settings.group(), () -> routes.getOrDefault(topic, Route.MISSING));
+        Namespace names = context.namespace();
+        watches.add(context.metrics().watchLag(names.unwrap(settings.group()), names.unwrap(topic), lag)::run);
+        watches.add(lag::close);
     }
 
     private void startAtEnd(String topic, Route route) {
@@ -266,6 +277,10 @@ public final class PopConsumer implements AutoCloseable {
      * acknowledges it. If this throws, the message is delivered again, and a dead letter may exist too.
      */
     public void deadLetter(PoppedMessage message, Throwable cause) {
+        storeDeadLetter(message, cause);
+    }
+
+    void storeDeadLetter(PoppedMessage message, @Nullable Throwable cause) {
         Command unused = Futures.join(
                 call(message, RetryCopies.deadLetter(settings.group(), message.wireTopic(), message.pulled(), cause)));
         ack(message);

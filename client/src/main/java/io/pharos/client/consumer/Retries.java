@@ -4,6 +4,7 @@ import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.frame.Request;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,8 +17,18 @@ final class Retries {
     private static final int DEAD_LETTER_LEVEL = -1;
     private static final Duration SEND_BACK_BACKOFF = Duration.ofSeconds(5);
 
-    /** A delay level of 0 lets the broker increase the delay with each retry. */
-    record Policy(int maxRetries, int delayLevel, Duration localDelay, boolean recordsCause) {}
+    /**
+     * The retry settings of a consumer.
+     *
+     * @param delayLevel 0 lets the broker increase the delay with each retry
+     * @param backoff replaces the two other delays, if it is set
+     */
+    record Policy(
+            int maxRetries,
+            int delayLevel,
+            Duration localDelay,
+            @Nullable Backoff backoff,
+            boolean recordsCause) {}
 
     private final ConsumerContext context;
     private final Assignment assignment;
@@ -29,6 +40,15 @@ final class Retries {
         this.policy = policy;
     }
 
+    /** Applies the outcome of one call; null acknowledges its messages. */
+    void apply(List<Delivery> call, @Nullable Failure failure) {
+        if (failure == null || failure.isSkipped()) {
+            call.forEach(this::acknowledge);
+        } else {
+            failed(call, failure);
+        }
+    }
+
     void acknowledge(Delivery delivery) {
         if (delivery.isCurrent()) {
             delivery.queue().acknowledge(delivery.message());
@@ -37,9 +57,9 @@ final class Retries {
     }
 
     /** A batch does not say which message failed, so its members get another call each, which is not a retry. */
-    void failed(List<Delivery> call, Throwable cause) {
+    private void failed(List<Delivery> call, Failure failure) {
         if (call.size() == 1) {
-            failed(call.get(0), cause);
+            failed(call.get(0), failure);
             return;
         }
         for (Delivery delivery : call) {
@@ -50,12 +70,16 @@ final class Retries {
         }
     }
 
-    private void failed(Delivery delivery, Throwable cause) {
+    private void failed(Delivery delivery, Failure failure) {
         ConsumerSettings settings = context.settings;
-        boolean exhausted = delivery.message().retries() >= policy.maxRetries();
+        boolean exhausted = failure.isFinal(delivery.message(), policy.maxRetries());
+        Backoff backoff = policy.backoff();
+        Duration delay = backoff == null
+                ? policy.localDelay()
+                : backoff.after(delivery.message().retries());
         boolean retriesLocally = settings.broadcast() || settings.mode() == ConsumerSettings.Mode.ORDERED;
         if (!delivery.isCurrent() || delivery.queue().revoked || (retriesLocally && !exhausted)) {
-            retryLocally(delivery, policy.localDelay());
+            retryLocally(delivery, delay);
         } else if (settings.broadcast()) {
             LOG.error(
                     "broadcast message skipped after its last retry group=[{}] message=[{}]",
@@ -63,7 +87,9 @@ final class Retries {
                     delivery.message());
             acknowledge(delivery);
         } else if (exhausted && policy.recordsCause()) {
-            sendDeadLetter(delivery, cause);
+            sendDeadLetter(delivery, failure.cause());
+        } else if (!exhausted && backoff != null) {
+            sendTimedRetry(delivery, delay);
         } else {
             sendBack(delivery, exhausted);
         }
@@ -81,6 +107,17 @@ final class Retries {
                     context.failed("dead letter with its cause", failure);
                     sendBack(delivery, true);
                 });
+    }
+
+    /** A send-back knows only delay levels. It serves if the broker refuses the copy, for example because it has no timers. */
+    private void sendTimedRetry(Delivery delivery, Duration delay) {
+        PulledMessage message = delivery.message();
+        String topic = context.client.namespace().wrap(message.topic());
+        Request copy = RetryCopies.timedRetry(context.settings.group(), topic, message, delay, policy.maxRetries());
+        context.guard.when(context.call(delivery.queue().id, copy), response -> acknowledge(delivery), failure -> {
+            context.failed("retry with its delay", failure);
+            sendBack(delivery, false);
+        });
     }
 
     private void stored(Delivery delivery, boolean dead) {

@@ -7,13 +7,14 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the copies that a consumer sends to its group's retry topic when a send-back cannot serve: a send-back cannot
- * add a failure cause, and cannot name a member of a batch that Apache RocketMQ has stored. The broker stores a copy with
+ * add a failure cause or an exact delay, and cannot name a member of a batch that Apache RocketMQ has stored. The broker stores a copy with
  * no retries left as a dead letter. Groups and topics are wire names.
  */
 final class RetryCopies {
@@ -44,6 +45,11 @@ final class RetryCopies {
         return copy(group, topic, message, Map.of(MessageProperties.DELAY, Integer.toString(level)), maxRetries);
     }
 
+    static SendMessage timedRetry(String group, String topic, PulledMessage message, Duration delay, int maxRetries) {
+        Map<String, String> timer = Map.of(MessageProperties.TIMER_DELAY_MILLIS, Long.toString(delay.toMillis()));
+        return copy(group, topic, message, timer, maxRetries);
+    }
+
     private static SendMessage copy(
             String group, String topic, PulledMessage message, Map<String, String> added, int maxRetries) {
         MessageRecord record = message.ownRecord();
@@ -54,6 +60,10 @@ final class RetryCopies {
         properties.putIfAbsent(
                 MessageProperties.ORIGIN_ID, MessageId.text(record.storeHost(), message.physicalOffset()));
         properties.put(MessageProperties.WAIT, "true");
+        if (added.containsKey(MessageProperties.TIMER_DELAY_MILLIS)) {
+            // It tells brokers that the message has already waited.
+            properties.remove(MessageProperties.TIMER_DUE);
+        }
         properties.putAll(added);
         return new SendMessage(
                 SendMessage.Form.SHORT,

@@ -1,11 +1,22 @@
 package io.pharos.client.metrics;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 
 /** Publishes the client's metrics to Micrometer. The application supplies {@code micrometer-core}. */
 public final class MicrometerMetrics implements ClientMetrics {
     private final MeterRegistry registry;
+
+    /** By group and topic. Several consumers of one group share a gauge. */
+    private final Map<List<String>, LagGauge> lags = new HashMap<>();
+
+    private record LagGauge(Gauge gauge, List<LongSupplier> consumers) {}
 
     /** Registers each meter in this registry on its first use. */
     public MicrometerMetrics(MeterRegistry registry) {
@@ -50,6 +61,37 @@ public final class MicrometerMetrics implements ClientMetrics {
     @Override
     public void consumerRequestFailed(String group) {
         registry.counter("pharos.consumer.errors", "group", group).increment();
+    }
+
+    @Override
+    public synchronized Runnable watchLag(String group, String topic, LongSupplier lag) {
+        List<String> key = List.of(group, topic);
+        lags.computeIfAbsent(key, unused -> {
+                    List<LongSupplier> consumers = new CopyOnWriteArrayList<>();
+                    return new LagGauge(
+                            Gauge.builder("pharos.consumer.lag", () -> sum(consumers))
+                                    .tags("group", group, "topic", topic)
+                                    .register(registry),
+                            consumers);
+                })
+                .consumers
+                .add(lag);
+        return () -> removeLag(key, lag);
+    }
+
+    private synchronized void removeLag(List<String> key, LongSupplier lag) {
+        LagGauge shared = lags.get(key);
+        if (shared != null && shared.consumers.remove(lag) && shared.consumers.isEmpty()) {
+            lags.remove(key);
+            registry.remove(shared.gauge);
+        }
+    }
+
+    private static double sum(List<LongSupplier> consumers) {
+        return consumers.stream()
+                .mapToLong(LongSupplier::getAsLong)
+                .mapToDouble(lag -> lag == UNKNOWN_LAG ? Double.NaN : lag)
+                .sum();
     }
 
     private void countSends(String topic, String result, int messages) {

@@ -182,7 +182,7 @@ public final class Producer implements AutoCloseable {
         String topic = context.namespace().wrap(message.topic());
         String storedAt = Objects.requireNonNull(send.storedAt);
         long physicalOffset = MessageId.parse(half.msgId()).physicalOffset();
-        return new Transaction(
+        Transaction transaction = new Transaction(
                 receipt,
                 onEnd,
                 commit -> rpc.callChecked(
@@ -199,6 +199,7 @@ public final class Producer implements AutoCloseable {
                                 context.requestTimeout())
                         .thenRun(() -> observer.transactionEnded(
                                 settings.group(), message.topic(), receipt.messageId(), storedAt, commit, false)));
+        return checks.begun(transaction);
     }
 
     /**

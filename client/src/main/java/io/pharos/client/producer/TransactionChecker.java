@@ -21,4 +21,10 @@ public interface TransactionChecker {
 
     /** Returns the outcome. An exception counts as {@link Outcome#UNKNOWN}. The message id is the transaction's id. */
     Outcome check(ReceivedMessage message);
+
+    /**
+     * Runs on the sender's thread once a half message is stored, so that the checker can record its id in the thread's local
+     * transaction. If it throws, the message is rolled back, and the sender gets the exception.
+     */
+    default void begun(String transactionId) {}
 }

@@ -1,6 +1,7 @@
 package io.pharos.client.producer;
 
 import io.pharos.client.consumer.RecordMessages;
+import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Rpc;
 import io.pharos.client.internal.tracing.Observer;
@@ -79,6 +80,21 @@ final class TransactionChecks {
     /** Call it before the half message is sent, because a check can overtake the broker's response. */
     void opened(String id) {
         openedNanos.put(id, context.clock().monotonicNanos());
+    }
+
+    /** Lets the checker record a transaction, and rolls it back if that fails. */
+    Transaction begun(Transaction transaction) {
+        try {
+            checker.begun(transaction.id());
+            return transaction;
+        } catch (RuntimeException failure) {
+            try {
+                transaction.rollback();
+            } catch (PharosException unconfirmed) {
+                failure.addSuppressed(unconfirmed);
+            }
+            throw failure;
+        }
     }
 
     void hold(String id) {

@@ -41,8 +41,8 @@ class ConsumerSimulationTest {
                     .prefetchBytes(20_000)
                     .startFrom(StartPosition.LATEST)
                     .settings(ConsumerSettings.Mode.ORDERED));
-    private final Retries retries =
-            new Retries(member.context, member.assignment, new Retries.Policy(0, 0, Duration.ofSeconds(1), false));
+    private final Retries retries = new Retries(
+            member.context, member.assignment, new Retries.Policy(0, 0, Duration.ofSeconds(1), null, false));
     private final List<String> members = new ArrayList<>(List.of(member.context.clientId));
     private long storedOffset = 5;
     private long resetTo = -1;
@@ -168,7 +168,7 @@ class ConsumerSimulationTest {
     void rejectedSendBackKeepsTheMessage() {
         failing.add(SendBack.class);
         Delivery failed = takeAfter(0).orElseThrow();
-        member.context.guard.run(() -> retries.failed(List.of(failed), new IllegalStateException()));
+        member.context.guard.run(() -> retries.apply(List.of(failed), Failure.retry(new IllegalStateException())));
         assertThat(offsetAfter(5000)).contains(5L);
         assertThat(storedOffset).isEqualTo(5);
     }

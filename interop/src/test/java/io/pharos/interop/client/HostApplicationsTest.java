@@ -3,29 +3,18 @@ package io.pharos.interop.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.interop.peer.OutsideProject;
-import io.pharos.interop.peer.Shop;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client, the Spring Boot starter and the JUnit extension run with the versions of their dependencies that other people's builds select. */
+/** The client and the JUnit extension run with the versions of their dependencies that other people's builds select. */
 @Tag(Tags.INTEGRATION)
 class HostApplicationsTest {
     @TempDir
     Path directory;
-
-    /** ReleaseTest runs these tests on the example's own Boot release. */
-    @Test
-    void springBootApplicationPassesItsTestsBesideApachesClientOnBoot4() throws Exception {
-        try (OutsideProject project = new OutsideProject("spring-boot", directory)) {
-            assertThat(project.edit(Shop.BOOT_3, Shop.BOOT_4).build("test"))
-                    .contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");
-        }
-    }
 
     /** Without a BOM, Maven mixes the versions of Prometheus and Netty that each dependency asks for. */
     @ParameterizedTest

@@ -26,7 +26,7 @@ class SpringGuideTest {
     void firstApplicationPassesItsTestAndShipsAfterARetry(@TempDir Path directory) throws Exception {
         String page = Files.readString(Path.of("../docs/applications/spring-boot.md"));
         List<MatchResult> files = FILE.matcher(page).results().toList();
-        assertThat(files).hasSize(4);
+        assertThat(files).hasSize(5);
         assertThat(page).contains("\nmvn package\n", "\njava -jar target/shop-1.jar\n");
         for (MatchResult file : files) {
             Path path = directory.resolve("typed").resolve(file.group(1));
@@ -44,6 +44,7 @@ class SpringGuideTest {
                     List.of("--pharos.name-server=" + servers.nameServer()));
             await().until(() -> shop.logged("shipped lamp at retry 1") > 0);
             assertThat(shop.logged("the warehouse is closed")).isPositive();
+            await().until(() -> shop.logged("archived Invoice\\[item=lamp, currency=EUR]") > 0);
         }
     }
 }

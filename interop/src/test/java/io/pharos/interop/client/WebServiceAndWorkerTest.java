@@ -85,6 +85,9 @@ class WebServiceAndWorkerTest {
                         "WebService",
                         release,
                         "--server.port=" + port,
+                        "--pharos.tls-ca=",
+                        "--pharos.ssl-bundle=pharos",
+                        "--spring.ssl.bundle.pem.pharos.truststore.certificate=classpath:ca.pem",
                         "--pharos.health.topics=orders");
                 workers.add(shop.start(
                         lab,

@@ -20,7 +20,28 @@ final class DeferredChecker implements SmartInitializingSingleton {
         checker = provider.getIfAvailable();
     }
 
-    TransactionChecker.Outcome check(ReceivedMessage message) {
+    /** A transaction that begins during the startup must be recorded too. */
+    private void begun(String transactionId) {
+        TransactionChecker ready = checker;
+        (ready == null ? provider.getObject() : ready).begun(transactionId);
+    }
+
+    /** Not this object, which would be a second bean of that type. */
+    TransactionChecker asChecker() {
+        return new TransactionChecker() {
+            @Override
+            public Outcome check(ReceivedMessage message) {
+                return DeferredChecker.this.check(message);
+            }
+
+            @Override
+            public void begun(String transactionId) {
+                DeferredChecker.this.begun(transactionId);
+            }
+        };
+    }
+
+    private TransactionChecker.Outcome check(ReceivedMessage message) {
         TransactionChecker ready = checker;
         return ready == null ? TransactionChecker.Outcome.UNKNOWN : ready.check(message);
     }

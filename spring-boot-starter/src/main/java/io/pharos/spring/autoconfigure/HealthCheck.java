@@ -1,7 +1,7 @@
 package io.pharos.spring.autoconfigure;
 
-import io.pharos.client.PharosClient;
 import io.pharos.client.error.PharosException;
+import io.pharos.spring.PharosConnections;
 import io.pharos.spring.internal.PharosProperties;
 import io.pharos.spring.internal.listener.ListenerRegistry;
 import java.util.LinkedHashMap;
@@ -12,33 +12,39 @@ import java.util.TreeSet;
 
 /** Checks the servers of the application's topics and its listeners, for the health indicators of both Boot releases. */
 final class HealthCheck {
-    private final PharosClient client;
+    private final PharosConnections connections;
     private final PharosProperties properties;
     private final ListenerRegistry listeners;
 
     /** {@code status} is the code of Boot's {@code Status}. */
     record Result(String status, Map<String, Object> details) {}
 
-    HealthCheck(PharosClient client, PharosProperties properties, ListenerRegistry listeners) {
-        this.client = client;
+    HealthCheck(PharosConnections connections, PharosProperties properties, ListenerRegistry listeners) {
+        this.connections = connections;
         this.properties = properties;
         this.listeners = listeners;
     }
 
     Result run() {
-        Set<String> topics = new TreeSet<>(listeners.activeTopics());
+        Set<String> topics = new TreeSet<>(listeners.activeTopics(""));
         topics.addAll(properties.producer().transactionTopics());
         topics.addAll(properties.health().topics());
         Map<String, String> states = new TreeMap<>();
-        listeners.groups().forEach(group -> states.put(group, listeners.isRunning(group) ? "running" : "stopped"));
+        listeners
+                .groups()
+                .forEach(group -> states.put(
+                        group,
+                        !listeners.isRunning(group) ? "stopped" : listeners.isPaused(group) ? "paused" : "running"));
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("topics", topics);
         details.put("listeners", states);
-        try {
-            client.checkConnection(topics);
-        } catch (PharosException failure) {
-            details.put("error", String.valueOf(failure.getMessage()));
-            return new Result("DOWN", details);
+        for (String name : connections.names()) {
+            try {
+                connections.client(name).checkConnection(name.isEmpty() ? topics : listeners.activeTopics(name));
+            } catch (PharosException failure) {
+                details.put("error", (name.isEmpty() ? "" : "connection [" + name + "]: ") + failure.getMessage());
+                return new Result("DOWN", details);
+            }
         }
         Map<String, String> problems = listeners.problems();
         problems.forEach((group, problem) -> {

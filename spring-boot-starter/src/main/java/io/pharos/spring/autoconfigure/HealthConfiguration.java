@@ -1,6 +1,6 @@
 package io.pharos.spring.autoconfigure;
 
-import io.pharos.client.PharosClient;
+import io.pharos.spring.PharosConnections;
 import io.pharos.spring.internal.PharosProperties;
 import io.pharos.spring.internal.listener.ListenerRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -35,8 +35,9 @@ final class HealthConfiguration {
     }
 
     @Bean
-    HealthCheck pharosHealthCheck(PharosClient client, PharosProperties properties, ListenerRegistry listeners) {
-        return new HealthCheck(client, properties, listeners);
+    HealthCheck pharosHealthCheck(
+            PharosConnections connections, PharosProperties properties, ListenerRegistry listeners) {
+        return new HealthCheck(connections, properties, listeners);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,22 +1,24 @@
 package io.pharos.spring.autoconfigure;
 
-import io.pharos.client.ClientBuilder;
+import io.pharos.admin.PharosAdmin;
 import io.pharos.client.PharosClient;
-import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.TransactionChecker;
-import io.pharos.spring.PharosClientCustomizer;
+import io.pharos.spring.PharosConnections;
 import io.pharos.spring.PharosMessageConverter;
 import io.pharos.spring.PharosTemplate;
+import io.pharos.spring.internal.Declarations;
 import io.pharos.spring.internal.PharosProperties;
 import io.pharos.spring.internal.listener.LateBeans;
 import io.pharos.spring.internal.listener.ListenerRegistry;
 import io.pharos.spring.internal.listener.ListenerScanner;
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
@@ -24,28 +26,63 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
-/** Creates the client, producer, template and listeners. An application's own bean replaces any of the first three. */
+/** Creates the client, admin, producer, template and listeners. An application's own bean replaces any of the first four. */
 @AutoConfiguration
 @EnableConfigurationProperties(PharosProperties.class)
-@Import({JsonConfiguration.class, MetricsConfiguration.class, HealthConfiguration.class})
+@Import({
+    JsonConfiguration.class,
+    MetricsConfiguration.class,
+    HealthConfiguration.class,
+    TransactionTableConfiguration.class
+})
 public final class PharosAutoConfiguration {
     PharosAutoConfiguration(ConfigurableEnvironment environment) {
         PropertyCheck.run(environment);
     }
 
     @Bean
-    @ConditionalOnMissingBean
-    PharosClient pharosClient(
+    ConnectionSettings pharosConnectionSettings(
             PharosProperties properties,
             Environment environment,
             ResourceLoader resources,
-            ObjectProvider<ClientMetrics> metrics,
-            ObjectProvider<PharosClientCustomizer> customizers) {
-        ClientBuilder builder = Builders.client(
-                properties, environment.getProperty("spring.application.name", ""), new PemFiles(resources));
-        metrics.ifAvailable(builder::metrics);
-        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        return builder.connect();
+            ObjectProvider<SslBundles> bundles) {
+        return new ConnectionSettings(
+                properties, environment.getProperty("spring.application.name", ""), new PemFiles(resources), bundles);
+    }
+
+    @Bean
+    ClientFactory pharosClientFactory(
+            PharosProperties properties, ConnectionSettings settings, ConfigurableListableBeanFactory beans) {
+        return new ClientFactory(properties, settings, beans);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    PharosClient pharosClient(ClientFactory clients) {
+        return clients.builder("").connect();
+    }
+
+    @Bean
+    @Lazy
+    @ConditionalOnMissingBean
+    PharosAdmin pharosAdmin(ConnectionSettings settings) {
+        return settings.admin("").connect();
+    }
+
+    @Bean
+    Connections pharosConnections(
+            PharosProperties properties,
+            ConnectionSettings settings,
+            ConfigurableListableBeanFactory beans,
+            PharosClient client,
+            ClientFactory clients) {
+        return new Connections(properties, settings, beans, client, clients::builder);
+    }
+
+    @Bean
+    Declarations pharosDeclarations(
+            ConfigurableListableBeanFactory beans, PharosProperties properties, PharosConnections connections) {
+        return new Declarations(beans, properties, connections);
     }
 
     @Bean
@@ -62,8 +99,8 @@ public final class PharosAutoConfiguration {
             PharosProperties properties,
             DeferredChecker checker,
             ConfigurableListableBeanFactory beans) {
-        boolean transactional = beans.getBeanNamesForType(TransactionChecker.class, true, false).length > 0;
-        return Builders.producer(client, properties.producer(), transactional ? checker::check : null)
+        List<String> checkers = List.of(beans.getBeanNamesForType(TransactionChecker.class, true, false));
+        return Producers.builder(client, properties.producer(), checkers, checker.asChecker())
                 .start();
     }
 
@@ -83,16 +120,10 @@ public final class PharosAutoConfiguration {
             LateBeans lateBeans,
             ConfigurableListableBeanFactory beans,
             PharosProperties properties,
-            PharosClient client,
+            PharosConnections connections,
             PharosMessageConverter converter,
-            ObjectProvider<ClientMetrics> metrics) {
+            Declarations declarations) {
         return new ListenerRegistry(
-                lateBeans,
-                new ListenerScanner(
-                        beans,
-                        properties.listener(),
-                        client,
-                        converter,
-                        metrics.getIfAvailable(() -> ClientMetrics.NONE)));
+                lateBeans, new ListenerScanner(beans, properties, connections, converter, declarations));
     }
 }

@@ -30,9 +30,12 @@ final class PropertyCheck {
     private static final Pattern OURS = Pattern.compile("(?i)pharos[._-].*");
     private static final Pattern LIST_INDEX = Pattern.compile("(\\[\\d+]|_\\d+_?)$");
 
+    private static final Pattern CONNECTION_NAME = Pattern.compile("(?i)(?<=^pharos[._]connections[._])[^._]+");
+    private static final String ANY_CONNECTION = "any";
+
     /** Ignoring such a name could leave a connection without TLS or credentials. */
     private static final Pattern SECURITY =
-            Pattern.compile("(?i)pharos[._-]+(tls|ssl|tsl|acces+[._-]?key|secret[._-]?key).*");
+            Pattern.compile("(?i)pharos[._-]+(tls|ssl|tsl|connections?[._]|acces+[._-]?key|secret[._-]?key).*");
 
     /** The servers read it, and may share their environment with an application. */
     private static final String SERVER_VARIABLE = "PHAROS_TLS_KEY_PASSWORD";
@@ -45,6 +48,7 @@ final class PropertyCheck {
 
     private PropertyCheck() {
         collect("pharos", PharosProperties.class);
+        collect("pharos.connections." + ANY_CONNECTION, PharosProperties.Connection.class);
     }
 
     /** Throws {@link IllegalStateException} with the cause and the remedy. */
@@ -59,7 +63,7 @@ final class PropertyCheck {
             String name = prefix + "." + DataObjectPropertyName.toDashedForm(component.getName());
             if (component.getType().isRecord()) {
                 collect(name, component.getType());
-            } else {
+            } else if (component.getType() != Map.class) {
                 types.put(name, component.getType());
             }
         }
@@ -83,7 +87,8 @@ final class PropertyCheck {
             Assert.state(
                     !SECURITY.matcher(name).matches(),
                     name + " is not a property of the Pharos starter; use pharos.tls-ca, pharos.tls-certificate,"
-                            + " pharos.tls-key, pharos.tls-verify-host-name, pharos.access-key or pharos.secret-key");
+                            + " pharos.tls-key, pharos.ssl-bundle, pharos.tls-verify-host-name, pharos.access-key,"
+                            + " pharos.secret-key, or a property of pharos.connections.NAME from the manual");
         }
         if (!unknown.isEmpty()) {
             LOG.warn("unknown properties ignored, check their spelling names=[{}]", String.join(", ", unknown));
@@ -91,7 +96,9 @@ final class PropertyCheck {
     }
 
     private boolean isKnown(String written, boolean isVariable) {
-        String name = LIST_INDEX.matcher(written).replaceFirst("");
+        String name = CONNECTION_NAME
+                .matcher(LIST_INDEX.matcher(written).replaceFirst(""))
+                .replaceFirst(ANY_CONNECTION);
         ConfigurationPropertyName adapted = ConfigurationPropertyName.adapt(name, '.');
         String variable = name.toLowerCase(Locale.ROOT).replace('.', '_').replace('-', '_');
         return types.keySet().stream()

@@ -3,6 +3,8 @@ package io.pharos.spring.internal;
 import io.pharos.client.message.Compression;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -19,9 +21,13 @@ import org.springframework.util.unit.DataSize;
  * @param tlsCa PEM file with the trusted certificate authorities, as a path or a classpath: location. Turns on TLS.
  * @param tlsCertificate PEM file with the client's certificate, for mutual TLS.
  * @param tlsKey PEM file with the client's private key, for mutual TLS.
+ * @param sslBundle Name of an SSL bundle, instead of the PEM files. Turns on TLS.
  * @param tlsVerifyHostName Whether a server's certificate must name its host.
  * @param requestTimeout Timeout of one request or connection attempt.
  * @param useJackson2 Whether payloads are converted with Jackson 2, although Jackson 3 is present.
+ * @param failFast Whether the startup fails if the cluster is down. Otherwise listeners start once it is up.
+ * @param observationEnabled Whether sends and listener calls are observed. Defaults to true with Micrometer Tracing.
+ * @param connections Further connections by name, to other clusters or with other credentials.
  */
 @ConfigurationProperties(prefix = "pharos", ignoreUnknownFields = false)
 public record PharosProperties(
@@ -33,12 +39,42 @@ public record PharosProperties(
         @Nullable String tlsCa,
         @Nullable String tlsCertificate,
         @Nullable String tlsKey,
+        @Nullable String sslBundle,
         @DefaultValue("false") boolean tlsVerifyHostName,
         @DefaultValue("3s") Duration requestTimeout,
         @DefaultValue("false") boolean useJackson2,
+        @DefaultValue("true") boolean failFast,
+        @Nullable Boolean observationEnabled,
+        @DefaultValue Map<String, Connection> connections,
+        @DefaultValue Admin admin,
         @DefaultValue Producer producer,
         @DefaultValue Listener listener,
         @DefaultValue Health health) {
+
+    /**
+     * A further connection. Without a name server, it goes to the default cluster, and what it leaves out is taken from the
+     * default connection. With one, it takes nothing from there, so that no secret reaches another cluster.
+     */
+    public record Connection(
+            @DefaultValue List<String> nameServer,
+            @Nullable String namespace,
+            @Nullable String accessKey,
+            @Nullable String secretKey,
+            @Nullable String sslBundle,
+            @DefaultValue("false") boolean tlsVerifyHostName) {
+        /** Leaves out the secret. */
+        @Override
+        public String toString() {
+            return "Connection[nameServer=" + nameServer + "]";
+        }
+    }
+
+    /**
+     * The settings of declared topics and groups.
+     *
+     * @param autoCreate Whether declared topics and groups are created at startup.
+     */
+    public record Admin(@DefaultValue("true") boolean autoCreate) {}
 
     /**
      * The settings of the producer.
@@ -50,6 +86,8 @@ public record PharosProperties(
      * @param compression Compression of bodies of 4 KiB or more, and of the batches of a batch topic.
      * @param autoCreateTopics Whether a send creates a missing topic.
      * @param transactionTopics Topics of transactional messages, whose checks the application receives from its start.
+     * @param transactionTable Table in the application's database that answers transaction checks. Created if it is missing.
+     * @param transactionRetention How long that table keeps a row.
      */
     public record Producer(
             @Nullable String group,
@@ -58,7 +96,9 @@ public record PharosProperties(
             @DefaultValue("4MB") DataSize maxMessageSize,
             @Nullable Compression compression,
             @DefaultValue("true") boolean autoCreateTopics,
-            @DefaultValue List<String> transactionTopics) {}
+            @DefaultValue List<String> transactionTopics,
+            @Nullable String transactionTable,
+            @DefaultValue("7d") Duration transactionRetention) {}
 
     /**
      * The defaults of all listeners.
@@ -70,6 +110,11 @@ public record PharosProperties(
      * @param startFrom Where a new group starts. Defaults to earliest, and to latest for broadcast listeners.
      * @param missingTopicsFatal Whether a missing topic fails the startup.
      * @param prefetchSize Heap of each listener for fetched messages.
+     * @param retryDelay Delay of the retries of all kinds of listener. It replaces the three other retry delays.
+     * @param maxRetryDelay Makes the retry delay double with each retry, up to this duration.
+     * @param deadLetterOn Exceptions that make a message a dead letter without a retry.
+     * @param errorHandler Name of the ListenerErrorHandler bean of listeners that name none.
+     * @param timeout Time for a call and its acknowledgment. By default unlimited, and 15 minutes for manual acknowledgment.
      * @param retryDelayLevel Fixed delay level of retries through the broker. By default, the delay grows from 10 s to 2 h.
      * @param localRetryDelay Delay of the retries of ordered and broadcast listeners that do not pop.
      * @param popRetryDelay Delay of a pop listener's first retry. It doubles with each retry, up to 2 h.
@@ -84,6 +129,11 @@ public record PharosProperties(
             @Nullable Start startFrom,
             @DefaultValue("false") boolean missingTopicsFatal,
             @DefaultValue("32MB") DataSize prefetchSize,
+            @Nullable Duration retryDelay,
+            @Nullable Duration maxRetryDelay,
+            @DefaultValue List<Class<?>> deadLetterOn,
+            @Nullable String errorHandler,
+            @Nullable Duration timeout,
             @Nullable Integer retryDelayLevel,
             @DefaultValue("1s") Duration localRetryDelay,
             @DefaultValue("10s") Duration popRetryDelay,
@@ -101,6 +151,19 @@ public record PharosProperties(
     public enum Start {
         EARLIEST,
         LATEST
+    }
+
+    /** The name servers of a connection. The empty name is the default connection. */
+    public List<String> nameServersOf(String connection) {
+        Connection named = connections.get(connection);
+        return named == null || named.nameServer().isEmpty() ? nameServer : named.nameServer();
+    }
+
+    /** The namespace of a connection; empty for none. */
+    public String namespaceOf(String connection) {
+        Connection named = connections.get(connection);
+        boolean inherits = named != null && (named.nameServer().isEmpty() && named.namespace() == null);
+        return Objects.requireNonNullElse(named == null || inherits ? namespace : named.namespace(), "");
     }
 
     /** The size in bytes, limited to the range that the client accepts. */

@@ -21,6 +21,7 @@ import org.springframework.mock.env.MockEnvironment;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.test.context.support.TestPropertySourceUtils;
 
 @SpringJUnitConfig
 @TestPropertySource(properties = {"topic=orders", "rocketmq.name-server=127.0.0.1:1"})
@@ -87,6 +88,24 @@ class EmbeddedPharosTest {
 
             assertThat(context.getBean(PharosExtension.class).client().queues("shop%a"))
                     .hasSize(4);
+        }
+    }
+
+    @Test
+    void namedConnectionReachesTheEmbeddedServersUnlessTheTestSetsItsAddress() {
+        try (GenericApplicationContext context = new GenericApplicationContext()) {
+            context.setEnvironment(new MockEnvironment()
+                    .withProperty("pharos.connections.audit.nameServer", "127.0.0.1:1")
+                    .withProperty("pharos.connections.own.name-server", "127.0.0.1:1"));
+            TestPropertySourceUtils.addInlinedPropertiesToEnvironment(
+                    context, "pharos.connections.own.name-server=127.0.0.1:2");
+            customizer(First.class).customizeContext(context, null);
+            context.refresh();
+
+            assertThat(context.getEnvironment().getProperty("pharos.connections.audit.name-server"))
+                    .isEqualTo(context.getBean(PharosExtension.class).nameServer());
+            assertThat(context.getEnvironment().getProperty("pharos.connections.own.name-server"))
+                    .isEqualTo("127.0.0.1:2");
         }
     }
 

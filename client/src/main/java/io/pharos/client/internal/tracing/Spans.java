@@ -11,7 +11,6 @@ import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.context.propagation.TextMapPropagator;
-import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Namespace;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
@@ -34,7 +33,7 @@ public final class Spans implements Observer {
     private final TextMapPropagator propagator;
     private final Namespace namespace;
 
-    /** Reads message properties. The gRPC API also has a field for the {@code traceparent}. */
+    /** Reads message properties. */
     private enum Properties implements TextMapGetter<ReceivedMessage> {
         GETTER;
 
@@ -45,11 +44,7 @@ public final class Spans implements Observer {
 
         @Override
         public @Nullable String get(@Nullable ReceivedMessage message, String key) {
-            return message == null
-                    ? null
-                    : message.property(key)
-                            .or(() -> key.equals("traceparent") ? message.property("TRACE_CONTEXT") : Optional.empty())
-                            .orElse(null);
+            return message == null ? null : TraceProperties.read(message, key);
         }
     }
 
@@ -126,15 +121,7 @@ public final class Spans implements Observer {
     private Message inject(Context context, Message message) {
         Map<String, String> fields = new LinkedHashMap<>();
         propagator.inject(context, fields, (unused, name, value) -> fields.put(name, value));
-        Message carrier = message;
-        for (Map.Entry<String, String> field : fields.entrySet()) {
-            try {
-                carrier = carrier.withProperty(field.getKey(), field.getValue());
-            } catch (InvalidArgumentException unstorable) {
-                // Tracing must not fail a send, so the field is left out.
-            }
-        }
-        return carrier;
+        return TraceProperties.addTo(message, fields);
     }
 
     @Override

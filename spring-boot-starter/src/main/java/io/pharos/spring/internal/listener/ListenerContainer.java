@@ -1,11 +1,10 @@
 package io.pharos.spring.internal.listener;
 
-import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
-import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PushConsumer;
 import io.pharos.client.error.PharosException;
-import io.pharos.client.metrics.ClientMetrics;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.spring.internal.StartRetry;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -19,25 +18,28 @@ final class ListenerContainer {
 
     private final ListenerMethod method;
     private final ConsumerBuilder builder;
-    private final ClientMetrics metrics;
+    private final Runnable prepare;
+    private volatile boolean paused;
 
-    /** Null while it is stopped. */
-    private volatile @Nullable Running running;
+    /** Null while it is stopped, or waits for the cluster. */
+    private volatile @Nullable PushConsumer running;
+
+    /** Null unless it waits for the cluster. */
+    private volatile @Nullable StartRetry waiting;
 
     /** Completes when all stopped consumers have finished their calls. */
     private volatile CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
 
-    /** What the container needs of either kind of consumer. */
-    private record Running(Runnable check, Runnable close) {}
-
+    /** {@code prepare} runs before each attempt to join the group. */
     ListenerContainer(
-            String name, ListenerSettings settings, ListenerMethod method, PharosClient client, ClientMetrics metrics) {
+            String name, ListenerSettings settings, ListenerMethod method, ConsumerBuilder builder, Runnable prepare) {
         this.name = name;
         this.settings = settings;
         this.method = method;
-        this.metrics = metrics;
+        this.prepare = prepare;
+        // A consumer gets no message until it has passed its checks.
+        this.builder = builder.paused();
         enabled = settings.autoStartup;
-        builder = settings.builder(client);
     }
 
     synchronized void start() {
@@ -45,47 +47,63 @@ final class ListenerContainer {
             return;
         }
         try {
-            running = settings.annotation.pop() ? startPopping() : startPulling();
+            adopt(join());
         } catch (PharosException failure) {
-            throw new IllegalStateException(name + " did not start: " + failure.getMessage(), failure);
+            boolean isDown = failure instanceof UnavailableException;
+            if (settings.failFast || !isDown) {
+                throw new IllegalStateException(
+                        name + " did not start: " + failure.getMessage()
+                                + (isDown ? ". To start while the cluster is down, set pharos.fail-fast=false" : ""),
+                        failure);
+            }
+            StartRetry retry = new StartRetry(name, failure);
+            waiting = retry;
+            retry.start(() -> joinLater(retry), false);
         }
     }
 
-    private Running startPulling() {
-        PushConsumer consumer = settings.annotation.ordered()
-                ? builder.listenToBatchesInOrder(settings.messagesPerCall, method)
-                : builder.listenToBatches(settings.messagesPerCall, method);
-        checkOrClose(consumer::checkFetching, consumer::close);
-        return new Running(consumer::checkFetching, consumer::close);
-    }
-
-    private Running startPopping() {
-        PopConsumer consumer = settings.annotation.ordered() ? builder.startPoppingInOrder() : builder.startPopping();
-        checkOrClose(consumer::checkFilters, consumer::close);
-        checkOrClose(consumer::checkFetching, consumer::close);
-        PopLoop loop = new PopLoop(consumer, settings, new PopDelivery(consumer, settings, method, metrics));
-        loop.start();
-        return new Running(consumer::checkFetching, loop::close);
-    }
-
-    private static void checkOrClose(Runnable check, Runnable close) {
+    private PushConsumer join() {
+        prepare.run();
+        PushConsumer consumer = settings.listen(builder, method);
         try {
-            check.run();
+            consumer.checkFetching();
+            return consumer;
         } catch (RuntimeException failure) {
-            close.run();
+            consumer.close();
             throw failure;
         }
     }
 
-    /** Why the running listener cannot fetch messages; null if it can, or is stopped. */
+    /** Joins without the lock, so that a stop does not wait for a cluster that is down. */
+    private void joinLater(StartRetry retry) {
+        PushConsumer consumer = join();
+        synchronized (this) {
+            if (!retry.isCancelled()) {
+                adopt(consumer);
+                return;
+            }
+        }
+        consumer.close();
+    }
+
+    private void adopt(PushConsumer consumer) {
+        running = consumer;
+        waiting = null;
+        if (!paused) {
+            consumer.resume();
+        }
+    }
+
+    /** Why the started listener cannot fetch messages; null if it can, or is stopped. */
     @Nullable
     String problem() {
-        Running current = running;
+        StartRetry retry = waiting;
+        PushConsumer current = running;
         if (current == null) {
-            return null;
+            return retry == null ? null : retry.problem();
         }
         try {
-            current.check.run();
+            current.checkFetching();
             return null;
         } catch (PharosException | IllegalStateException failure) {
             // A stop may have closed the consumer meanwhile.
@@ -93,24 +111,51 @@ final class ListenerContainer {
         }
     }
 
+    synchronized void setPaused(boolean value) {
+        paused = value;
+        PushConsumer current = running;
+        if (current != null && value) {
+            current.pause();
+        } else if (current != null) {
+            current.resume();
+        }
+    }
+
+    boolean isPaused() {
+        return paused;
+    }
+
+    PushConsumer consumer() {
+        PushConsumer current = running;
+        if (current == null) {
+            throw new IllegalStateException(
+                    name + " has not joined its group, so it has no queues; pause it, start it, and then seek");
+        }
+        return current;
+    }
+
     void stop() {
-        Runnable close;
+        PushConsumer current;
         CompletableFuture<Void> closed = new CompletableFuture<>();
         synchronized (this) {
-            Running current = running;
+            StartRetry retry = waiting;
+            if (retry != null) {
+                retry.cancel();
+                waiting = null;
+            }
+            current = running;
             if (current == null) {
                 return;
             }
-            close = current.close;
             running = null;
             drained = CompletableFuture.allOf(drained, closed);
         }
         // Without the lock, because it waits for listener calls, which may call stop too.
         try {
-            close.run();
+            current.close();
         } finally {
             // In a listener call, it has returned at once. On another thread, it waits until the consumer is closed.
-            CompletableFuture<Void> unused = CompletableFuture.runAsync(close, ListenerContainer::inBackground)
+            CompletableFuture<Void> unused = CompletableFuture.runAsync(current::close, ListenerContainer::inBackground)
                     .whenComplete((done, failure) -> closed.complete(null));
         }
     }
@@ -126,6 +171,6 @@ final class ListenerContainer {
     }
 
     boolean isRunning() {
-        return running != null;
+        return waiting != null || running != null;
     }
 }

@@ -1,5 +1,7 @@
 package io.pharos.spring.internal.listener;
 
+import io.pharos.client.consumer.StartPosition;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.spring.PharosListenerRegistry;
 import java.util.Collections;
 import java.util.List;
@@ -43,19 +45,21 @@ public final class ListenerRegistry
             }
         } catch (RuntimeException failure) {
             for (ListenerContainer container : found) {
-                containers.remove(container.settings.group, container);
+                containers.remove(container.settings.id, container);
                 CompletableFuture<Void> unused = container.drain();
             }
             throw failure;
         }
     }
 
-    private void add(ListenerContainer container) {
-        ListenerContainer other = containers.putIfAbsent(container.settings.group, container);
-        if (other != null) {
-            throw new IllegalStateException(other.name + " and " + container.name + " both use the group ["
-                    + container.settings.group + "], so each would miss messages; give each its own group");
+    private synchronized void add(ListenerContainer container) {
+        for (ListenerContainer other : containers.values()) {
+            if (other.settings.membership.equals(container.settings.membership)) {
+                throw new IllegalStateException(other.name + " and " + container.name + " both use the group ["
+                        + container.settings.id + "], so each would miss messages; give each its own group");
+            }
         }
+        containers.put(container.settings.id, container);
     }
 
     @Override
@@ -63,10 +67,10 @@ public final class ListenerRegistry
         return Collections.unmodifiableSet(containers.keySet());
     }
 
-    /** The topics of the running listeners. */
-    public List<String> activeTopics() {
+    /** The topics of the running listeners of one connection. */
+    public List<String> activeTopics(String connection) {
         return containers.values().stream()
-                .filter(ListenerContainer::isRunning)
+                .filter(container -> container.isRunning() && container.settings.connection.equals(connection))
                 .flatMap(container -> container.settings.topics.stream())
                 .toList();
     }
@@ -139,6 +143,31 @@ public final class ListenerRegistry
     @Override
     public boolean isRunning() {
         return started;
+    }
+
+    @Override
+    public void pause(String group) {
+        container(group).setPaused(true);
+    }
+
+    @Override
+    public void resume(String group) {
+        container(group).setPaused(false);
+    }
+
+    @Override
+    public boolean isPaused(String group) {
+        return container(group).isPaused();
+    }
+
+    @Override
+    public void seek(String group, StartPosition position) {
+        container(group).consumer().seek(position);
+    }
+
+    @Override
+    public void seek(String group, MessageQueue queue, long offset) {
+        container(group).consumer().seek(queue, offset);
     }
 
     @Override

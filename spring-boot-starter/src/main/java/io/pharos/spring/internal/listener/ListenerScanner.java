@@ -1,10 +1,12 @@
 package io.pharos.spring.internal.listener;
 
-import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.ListenerErrorHandler;
 import io.pharos.client.error.InvalidArgumentException;
-import io.pharos.client.metrics.ClientMetrics;
+import io.pharos.spring.PharosConnections;
 import io.pharos.spring.PharosListener;
 import io.pharos.spring.PharosMessageConverter;
+import io.pharos.spring.internal.Declarations;
 import io.pharos.spring.internal.PharosProperties;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanExpressionException;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanExpressionContext;
@@ -38,25 +41,25 @@ public final class ListenerScanner {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerScanner.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final PharosProperties.Listener defaults;
-    private final PharosClient client;
+    private final PharosProperties properties;
+    private final PharosConnections connections;
     private final PharosMessageConverter converter;
-    private final ClientMetrics metrics;
+    private final Declarations declarations;
 
     /** The beans whose listeners have containers. */
     private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
     public ListenerScanner(
             ConfigurableListableBeanFactory beans,
-            PharosProperties.Listener defaults,
-            PharosClient client,
+            PharosProperties properties,
+            PharosConnections connections,
             PharosMessageConverter converter,
-            ClientMetrics metrics) {
+            Declarations declarations) {
         this.beans = beans;
-        this.defaults = defaults;
-        this.client = client;
+        this.properties = properties;
+        this.connections = connections;
         this.converter = converter;
-        this.metrics = metrics;
+        this.declarations = declarations;
     }
 
     List<ListenerContainer> scan() {
@@ -116,25 +119,49 @@ public final class ListenerScanner {
         String name = "@PharosListener " + type.getName() + "." + method.getName();
         try {
             Assert.isTrue(beans.isSingleton(beanName), "its bean is not a singleton; remove the bean's scope");
+            ListenerSettings settings = new ListenerSettings(annotation, properties, this::resolve);
+            ConsumerBuilder builder = settings.builder(connections.client(settings.connection));
+            if (!settings.errorHandler.isEmpty()) {
+                builder.errorHandler(errorHandler(settings.errorHandler));
+            }
+            ListenerParameters parameters = new ListenerParameters(type, method, annotation.batch(), converter, beans);
+            ListenerResults results = ListenerResults.of(
+                    type, method, parameters, settings, this::resolve, () -> connections.template(settings.connection));
             return new ListenerContainer(
                     name,
-                    new ListenerSettings(annotation, defaults, this::resolve),
+                    settings,
                     new ListenerMethod(
                             SingletonSupplier.of(() -> beans.getBean(beanName)),
-                            bean.getClass(),
-                            type,
-                            method,
-                            annotation.batch(),
-                            converter),
-                    client,
-                    metrics);
+                            AopUtils.selectInvocableMethod(method, bean.getClass()),
+                            parameters,
+                            results),
+                    builder,
+                    () -> prepare(settings));
         } catch (IllegalArgumentException
                 | IllegalStateException
                 | InvalidArgumentException
                 | BeanExpressionException
                 | ConversionException invalid) {
-            throw new IllegalStateException(name + " is invalid: " + invalid.getMessage(), invalid);
+            throw new IllegalStateException(
+                    name + " is invalid: " + invalid.getMessage() + " (bean [" + beanName + "])", invalid);
         }
+    }
+
+    private void prepare(ListenerSettings settings) {
+        if (!settings.failFast) {
+            // It fails sooner than an attempt to join the group.
+            connections.client(settings.connection).checkConnection(List.of());
+        }
+        declarations.require(settings.connection);
+    }
+
+    /** Looked up at the first failure, because it may be the listener's own bean, whose creation has not ended. */
+    private ListenerErrorHandler errorHandler(String beanName) {
+        Assert.isTrue(
+                beans.containsBean(beanName) && beans.isTypeMatch(beanName, ListenerErrorHandler.class),
+                "the error handler [" + beanName + "] does not exist; name a bean of the type ListenerErrorHandler");
+        return (message, failure) ->
+                beans.getBean(beanName, ListenerErrorHandler.class).handle(message, failure);
     }
 
     /** Resolves placeholders and expressions. The elements of an array or a collection are joined with commas. */

@@ -1,49 +1,81 @@
 package io.pharos.spring.internal.listener;
 
 import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.BatchListener;
 import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.PushConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.TagExpressions;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.spring.PharosListener;
 import io.pharos.spring.internal.PharosProperties;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.util.Assert;
 
 /** The attributes of one {@link PharosListener}, with placeholders and defaults resolved. Immutable. */
 final class ListenerSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerSettings.class);
+    private static final Duration MAX_POP_DELAY = Duration.ofHours(2);
     private static final int MAX_PULL_BATCH = 10_000;
     private static final int MAX_THREADS = 1000;
 
-    final PharosListener annotation;
-    final PharosProperties.Listener defaults;
-    final String group;
+    final String connection;
+
+    /** The key in the registry: the group, after the name of a connection. */
+    final String id;
+
+    /** Equal for listeners that brokers would take for members of one group. */
+    final List<Object> membership;
+
     final List<String> topics;
-    final int concurrency;
-    final int maxRetries;
     final boolean autoStartup;
+    final boolean failFast;
+
+    /** The name of a bean; empty for none. */
+    final String errorHandler;
+
+    private final PharosListener annotation;
+    private final PharosProperties.Listener defaults;
+    private final String group;
+    private final int concurrency;
+    private final int maxRetries;
 
     /** 1 unless it is a batch listener. */
-    final int messagesPerCall;
+    private final int messagesPerCall;
 
     private final String tags;
     private final String filter;
+    private final @Nullable StartPosition start;
+    private final @Nullable Duration timeout;
+    private final @Nullable Duration retryDelay;
+    private final @Nullable Duration maxRetryDelay;
 
     /** Throws {@link IllegalArgumentException} for an invalid attribute. */
-    ListenerSettings(PharosListener annotation, PharosProperties.Listener defaults, UnaryOperator<String> resolver) {
+    ListenerSettings(PharosListener annotation, PharosProperties properties, UnaryOperator<String> resolver) {
         this.annotation = annotation;
-        this.defaults = defaults;
+        defaults = properties.listener();
+        failFast = properties.failFast();
+        connection = resolver.apply(annotation.connection());
         group = resolver.apply(annotation.group());
-        topics = Stream.of(annotation.topics())
-                .flatMap(entry -> Stream.of(resolver.apply(entry).split(",", -1)))
-                .map(String::strip)
-                .toList();
+        id = connection.isEmpty() ? group : connection + "/" + group;
+        membership =
+                List.of(Set.copyOf(properties.nameServersOf(connection)), properties.namespaceOf(connection), group);
+        topics = split(annotation.topics(), resolver);
         tags = resolver.apply(annotation.tags());
         filter = resolver.apply(annotation.filter());
         concurrency =
@@ -56,10 +88,19 @@ final class ListenerSettings {
         messagesPerCall = annotation.batch()
                 ? number("maxBatchSize", size, Math.min(defaults.maxBatchSize(), limit), 1, limit)
                 : 1;
+        start = start(resolver.apply(annotation.startFrom()), annotation, defaults.startFrom());
+        timeout = duration("timeout", resolver.apply(annotation.timeout()), defaults.timeout());
+        retryDelay = duration("retryDelay", resolver.apply(annotation.retryDelay()), defaults.retryDelay());
+        maxRetryDelay = duration("maxRetryDelay", resolver.apply(annotation.maxRetryDelay()), defaults.maxRetryDelay());
+        String handler = resolver.apply(annotation.errorHandler());
+        errorHandler = handler.isEmpty() ? Objects.requireNonNullElse(defaults.errorHandler(), "") : handler;
+        Assert.isTrue(annotation.batch() || size.isEmpty(), "maxBatchSize needs a batch listener; set batch = true");
+        checkCombination();
+    }
 
+    private void checkCombination() {
         Arguments.duration("pharos.listener.pop-retry-delay", defaults.popRetryDelay());
         Arguments.duration("pharos.listener.pop-invisible-time", defaults.popInvisibleTime());
-        Assert.isTrue(annotation.batch() || size.isEmpty(), "maxBatchSize needs a batch listener; set batch = true");
         Assert.isTrue(!topics.isEmpty(), "it has no topic; set topics");
         String mistake = TagExpressions.mistakeIn(tags);
         Assert.isTrue(mistake == null, String.valueOf(mistake));
@@ -69,6 +110,66 @@ final class ListenerSettings {
         Assert.isTrue(
                 !annotation.pop() || !annotation.broadcast(),
                 "a pop listener cannot broadcast; give each instance its own group");
+        Assert.isTrue(
+                !annotation.broadcast() || annotation.deadLetterOn().length == 0,
+                "a broadcast listener has no dead letters; replace deadLetterOn by an errorHandler that returns SKIP");
+        Assert.isTrue(retryDelay != null || maxRetryDelay == null, "maxRetryDelay needs a first delay; set retryDelay");
+        for (Class<?> type : defaults.deadLetterOn()) {
+            Assert.isTrue(
+                    Throwable.class.isAssignableFrom(type),
+                    "pharos.listener.dead-letter-on has " + type.getName() + "; list only exceptions");
+        }
+    }
+
+    /** Whether it receives only some messages of its topics. */
+    boolean filters() {
+        return !filter.isEmpty() || !(tags.isEmpty() || tags.equals("*"));
+    }
+
+    /** Resolves entries, each of which may hold several values, separated by commas. */
+    static List<String> split(String[] entries, UnaryOperator<String> resolver) {
+        return Stream.of(entries)
+                .flatMap(entry -> Stream.of(resolver.apply(entry).split(",", -1)))
+                .map(String::strip)
+                .toList();
+    }
+
+    private static @Nullable StartPosition start(
+            String text, PharosListener annotation, PharosProperties.@Nullable Start fallback) {
+        if (text.isEmpty() && fallback == null) {
+            return null;
+        }
+        if (text.isEmpty() && fallback == PharosProperties.Start.EARLIEST && annotation.broadcast()) {
+            LOG.warn(
+                    "broadcast listener replays its topics at every start, set its startFrom group=[{}]",
+                    annotation.group());
+        }
+        String value = text.isEmpty() ? String.valueOf(fallback) : text;
+        if (value.equalsIgnoreCase("earliest") || value.equalsIgnoreCase("latest")) {
+            return value.equalsIgnoreCase("latest") ? StartPosition.LATEST : StartPosition.EARLIEST;
+        }
+        try {
+            Instant time = Instant.parse(value);
+            Assert.isTrue(!annotation.pop(), "a pop listener cannot start at a time; use earliest or latest");
+            return StartPosition.at(time);
+        } catch (DateTimeParseException | ArithmeticException invalid) {
+            throw new IllegalArgumentException(
+                    "startFrom is [" + text + "]; use earliest, latest, or a time such as 2030-01-31T00:00:00Z",
+                    invalid);
+        }
+    }
+
+    private static @Nullable Duration duration(String name, String text, @Nullable Duration fallback) {
+        if (text.isEmpty()) {
+            return fallback;
+        }
+        String remedy = name + " is [" + text + "]; write a duration with a unit, such as 500ms or 30s";
+        Assert.isTrue(!text.matches("[+-]?\\d+"), remedy);
+        try {
+            return Arguments.duration(name, DurationStyle.detectAndParse(text));
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException(remedy, invalid);
+        }
     }
 
     private static int number(String name, String text, int fallback, int min, int max) {
@@ -98,28 +199,52 @@ final class ListenerSettings {
                 builder.subscribeWhere(topic, filter);
             }
         }
-        if (defaults.startFrom() != null) {
-            builder.startFrom(
-                    defaults.startFrom() == PharosProperties.Start.LATEST
-                            ? StartPosition.LATEST
-                            : StartPosition.EARLIEST);
+        if (start != null) {
+            builder.startFrom(start);
         }
         if (!defaults.missingTopicsFatal()) {
             builder.allowMissingTopics();
         }
-        if (annotation.pop()) {
-            return builder;
-        }
         if (annotation.broadcast()) {
             builder.broadcast();
         }
-        if (defaults.retryDelayLevel() != null) {
-            builder.retryDelayLevel(defaults.retryDelayLevel());
+        if (annotation.pop()) {
+            builder.usePop(defaults.popInvisibleTime());
+        } else {
+            builder.prefetchBytes(PharosProperties.bytes(defaults.prefetchSize()));
         }
-        return builder.threads(concurrency)
-                .maxRetries(maxRetries)
-                .recordFailureCause()
-                .localRetryDelay(defaults.localRetryDelay())
-                .prefetchBytes(PharosProperties.bytes(defaults.prefetchSize()));
+        if (timeout != null) {
+            builder.listenerTimeout(timeout);
+        }
+        Stream.concat(defaults.deadLetterOn().stream(), Stream.of(annotation.deadLetterOn()))
+                .forEach(type -> builder.deadLetterOn(type.asSubclass(Throwable.class)));
+        applyRetryDelay(builder);
+        return builder.threads(concurrency).maxRetries(maxRetries).recordFailureCause();
+    }
+
+    private void applyRetryDelay(ConsumerBuilder builder) {
+        if (retryDelay != null) {
+            builder.retryDelay(retryDelay, Objects.requireNonNullElse(maxRetryDelay, retryDelay));
+        } else if (annotation.pop()) {
+            builder.retryDelay(Collections.min(List.of(defaults.popRetryDelay(), MAX_POP_DELAY)), MAX_POP_DELAY);
+        } else {
+            builder.localRetryDelay(defaults.localRetryDelay());
+            if (defaults.retryDelayLevel() != null) {
+                builder.retryDelayLevel(defaults.retryDelayLevel());
+            }
+        }
+    }
+
+    /** Starts the kind of consumer that the attributes and the method ask for. */
+    PushConsumer listen(ConsumerBuilder builder, ListenerMethod method) {
+        if (method.isManual()) {
+            return annotation.ordered()
+                    ? builder.listenManuallyInOrder(messagesPerCall, method::call)
+                    : builder.listenManually(messagesPerCall, method::call);
+        }
+        BatchListener listener = messages -> method.call(messages, null);
+        return annotation.ordered()
+                ? builder.listenToBatchesInOrder(messagesPerCall, listener)
+                : builder.listenToBatches(messagesPerCall, listener);
     }
 }

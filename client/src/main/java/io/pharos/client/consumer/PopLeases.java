@@ -1,7 +1,5 @@
-package io.pharos.spring.internal.listener;
+package io.pharos.client.consumer;
 
-import io.pharos.client.consumer.PopConsumer;
-import io.pharos.client.consumer.PoppedMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

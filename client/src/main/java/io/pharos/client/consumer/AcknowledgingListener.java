@@ -1,0 +1,15 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.message.ReceivedMessage;
+import java.util.List;
+
+/** Processes messages whose work may end after the call, for example on another thread. */
+@FunctionalInterface
+public interface AcknowledgingListener {
+    /**
+     * Returning does not acknowledge the messages. Throwing fails them, unless they have been acknowledged.
+     *
+     * @param messages unmodifiable, and never empty
+     */
+    void onMessages(List<ReceivedMessage> messages, Acknowledgment acknowledgment) throws Exception;
+}

@@ -1,0 +1,21 @@
+package io.pharos.client.consumer;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A listener, and how it is called.
+ *
+ * @param isManual whether returning leaves the messages unacknowledged
+ * @param timeout for a call and its acknowledgment; null for none
+ * @param fatal the exceptions that make a message a dead letter at once
+ */
+record ListenerSpec(
+        AcknowledgingListener listener,
+        boolean isManual,
+        int maxBatchSize,
+        int threads,
+        @Nullable Duration timeout,
+        @Nullable ListenerErrorHandler errorHandler,
+        List<Class<? extends Throwable>> fatal) {}

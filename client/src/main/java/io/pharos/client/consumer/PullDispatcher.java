@@ -1,0 +1,224 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.error.ClientInterruptedException;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.client.internal.Futures;
+import io.pharos.client.internal.tracing.Observer;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.MessageQueue;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the messages of a group member's queues to listener threads. */
+final class PullDispatcher implements Dispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(PullDispatcher.class);
+
+    private final GroupMember member;
+    private final ConsumerContext context;
+    private final Retries retries;
+    private final ListenerCalls calls;
+
+    /** Includes those that are stuck in a call that has timed out. Changed under the guard. */
+    private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+
+    private int started;
+
+    /** A listener thread. */
+    private final class Worker {
+        final Thread thread = new Thread(() -> work(this), "pharos-listener-" + context.groupName() + "-" + started++);
+
+        /** Whether another thread has taken its place, so that it ends with its call. Guarded by the consumer's guard. */
+        boolean replaced;
+    }
+
+    /** The messages of one call. */
+    private final class Task implements ListenerCalls.Caller {
+        private final Worker worker;
+        private final List<Delivery> deliveries;
+
+        Task(Worker worker, List<Delivery> deliveries) {
+            this.worker = worker;
+            this.deliveries = deliveries;
+        }
+
+        @Override
+        public void stuck() {
+            context.guard.run(() -> {
+                if (workers.size() < 2 * calls.spec.threads() && !member.inbox.isClosed()) {
+                    worker.replaced = true;
+                    startWorker();
+                }
+            });
+        }
+
+        @Override
+        public void settled(ListenerCalls.Call call) {
+            Failure failure = call.finish();
+            context.guard.run(() -> retries.apply(deliveries, failure));
+        }
+    }
+
+    PullDispatcher(GroupMember member, Retries.Policy policy, ListenerSpec spec, Observer observer) {
+        this.member = member;
+        context = member.context;
+        retries = new Retries(context, member.assignment, policy);
+        calls = new ListenerCalls(context.client, context.settings, spec, observer);
+    }
+
+    @Override
+    public void start() {
+        context.guard.run(() -> {
+            for (int i = 0; i < calls.spec.threads(); i++) {
+                startWorker();
+            }
+        });
+        calls.start();
+    }
+
+    private void startWorker() {
+        Worker worker = new Worker();
+        workers.add(worker);
+        worker.thread.setDaemon(false);
+        worker.thread.start();
+    }
+
+    @Override
+    public String clientId() {
+        return context.clientId;
+    }
+
+    @Override
+    public List<MessageQueue> assignment() {
+        return context.guard.get(member.assignment::current);
+    }
+
+    @Override
+    public void checkFetching() {
+        member.checkFetching();
+    }
+
+    @Override
+    public void setPaused(boolean paused) {
+        context.guard.run(() -> member.inbox.setPaused(paused));
+    }
+
+    @Override
+    public void seek(StartPosition position) {
+        Map<AssignedQueue, CompletableFuture<Long>> offsets = new HashMap<>();
+        context.guard.run(() -> {
+            member.checkOpen();
+            context.queues.values().stream()
+                    .filter(queue -> !queue.revoked && !queue.id.topic().equals(context.settings.retryTopic()))
+                    .forEach(queue -> offsets.put(queue, member.offsets.lookUp(queue.id, position)));
+        });
+        Futures.join(Futures.all(List.copyOf(offsets.values())));
+        context.guard.run(() -> {
+            offsets.keySet().removeIf(queue -> queue.revoked);
+            offsets.keySet().forEach(this::requireLock);
+            offsets.forEach((queue, offset) -> member.fetcher.seek(queue, offset.join()));
+        });
+    }
+
+    @Override
+    public void seek(MessageQueue queue, long offset) {
+        context.guard.run(() -> {
+            AssignedQueue assigned = member.assigned(queue);
+            requireLock(assigned);
+            member.fetcher.seek(assigned, offset);
+        });
+    }
+
+    /** Acquiring the lock would replace the position with the stored offset. */
+    private void requireLock(AssignedQueue queue) {
+        if (!QueueLocks.mayConsume(context, queue)) {
+            throw new UnavailableException(
+                    "no queue was moved, because this consumer does not hold the lock of " + queue.id
+                            + "; try again after the rebalance",
+                    null);
+        }
+    }
+
+    @Override
+    public boolean isListenerThread() {
+        return workers.stream().anyMatch(worker -> worker.thread.equals(Thread.currentThread()));
+    }
+
+    @Override
+    public void stopDelivery() {
+        context.guard.run(member.inbox::close);
+    }
+
+    @Override
+    public void close() {
+        member.close();
+        calls.close();
+        workers.forEach(worker -> worker.thread.interrupt());
+    }
+
+    private void work(Worker worker) {
+        List<Delivery> next = context.guard.get(() -> next(worker));
+        while (!next.isEmpty()) {
+            next = deliver(worker, next);
+        }
+    }
+
+    /** Calls the listener, and returns the messages of the next call. The usual path takes the lock only once. */
+    private List<Delivery> deliver(Worker worker, List<Delivery> deliveries) {
+        ReceivedMessage[] array = new ReceivedMessage[deliveries.size()];
+        for (int i = 0; i < array.length; i++) {
+            array[i] = deliveries.get(i).message();
+        }
+        List<ReceivedMessage> messages = List.of(array);
+        ListenerCalls.Call call = calls.newCall(messages, new Task(worker, deliveries));
+        boolean isSettled = isRefused(messages, call) || call.run();
+        Failure failure = isSettled ? call.finish() : null;
+        return context.guard.get(() -> {
+            if (isSettled) {
+                retries.apply(deliveries, failure);
+            }
+            return next(worker);
+        });
+    }
+
+    private boolean isRefused(List<ReceivedMessage> messages, ListenerCalls.Call call) {
+        try {
+            for (ReceivedMessage message : messages) {
+                member.mixed.requireSubscribed(message);
+            }
+            return false;
+        } catch (IllegalStateException foreign) {
+            call.refuse(foreign);
+            return true;
+        }
+    }
+
+    /** Waits for messages; empty once the consumer is closed, or the worker is replaced. */
+    private List<Delivery> next(Worker worker) {
+        if (worker.replaced) {
+            workers.remove(worker);
+            return List.of();
+        }
+        AssignedQueue queue = null;
+        while (queue == null && !member.inbox.isClosed()) {
+            // An interrupt that was meant for a listener must not end the worker or hit the next call.
+            Thread.interrupted();
+            try {
+                queue = member.inbox.take(Long.MAX_VALUE);
+            } catch (ClientInterruptedException interrupted) {
+                LOG.debug("idle listener thread interrupted", interrupted);
+            }
+        }
+        if (queue == null) {
+            return List.of();
+        }
+        List<Delivery> deliveries = queue.deliver(calls.spec.maxBatchSize());
+        member.inbox.offer(queue);
+        return deliveries;
+    }
+}

@@ -1,0 +1,231 @@
+package io.pharos.client.producer;
+
+import io.pharos.base.Clock;
+import io.pharos.client.internal.Arguments;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.frame.Quoted;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+
+/**
+ * Answers transaction checks from a table in the application's database. Thread-safe, and safe with any number of instances.
+ *
+ * <p>A local transaction inserts the id of its message with {@link #record}. A check that finds no row inserts the id
+ * itself, marked as rolled back. The primary key lets only one of the two inserts commit, so the message is delivered
+ * exactly if the local transaction commits, however slow that is.
+ */
+public final class JdbcTransactionChecker implements TransactionChecker {
+    private static final Pattern TABLE_NAME = Pattern.compile("[A-Za-z_]\\w*(\\.[A-Za-z_]\\w*)?");
+    private static final Duration DEFAULT_RETENTION = Duration.ofDays(7);
+    private static final String COMMITTED = "C";
+    private static final String ROLLED_BACK = "R";
+
+    /** An insert waits for a running transaction that has the id. The checks of other messages wait behind it. */
+    private static final int CHECK_TIMEOUT_SECONDS = 1;
+
+    private static final String CONSTRAINT_VIOLATION = "23";
+    private static final String QUERY_CANCELED = "57014";
+
+    private final DataSource database;
+    private final String table;
+    private final long retentionMillis;
+    private final Clock clock = Clock.system();
+
+    /** As {@link #JdbcTransactionChecker(DataSource, String, Duration)}, with a retention of 7 days. */
+    public JdbcTransactionChecker(DataSource database, String table) {
+        this(database, table, DEFAULT_RETENTION);
+    }
+
+    /**
+     * Creates a checker. It does not connect yet.
+     *
+     * @param database must connect to the primary of the database that the local transactions use
+     * @param retention how long rows are kept. A message without a row that is older than half of it gets no decision,
+     *     because its row may have been deleted.
+     */
+    public JdbcTransactionChecker(DataSource database, String table, Duration retention) {
+        Arguments.require(
+                TABLE_NAME.matcher(table).matches(),
+                "the table name [" + Quoted.bounded(table)
+                        + "] is invalid; use letters, digits and underscores, optionally after a schema and a dot");
+        Arguments.require(
+                Arguments.duration("retention", retention).toHours() >= 1,
+                "the retention of transactions is too short for the brokers' checks; use at least 1 hour");
+        this.database = database;
+        this.table = table;
+        retentionMillis = retention.toMillis();
+    }
+
+    /** Creates the table unless it exists, also if other instances do so at the same time. */
+    public void createTableIfMissing() throws SQLException {
+        if (tableExists()) {
+            return;
+        }
+        String create = "CREATE TABLE " + table
+                + " (message_id VARCHAR(255) PRIMARY KEY, outcome CHAR(1) NOT NULL, created_millis NUMERIC(19) NOT NULL)";
+        try {
+            execute(create);
+        } catch (SQLException failure) {
+            if (tableExists()) {
+                return;
+            }
+            throw new SQLException(
+                    "the transaction table cannot be read or created: " + failure.getMessage() + "; run " + create,
+                    failure.getSQLState(),
+                    failure);
+        }
+        execute("CREATE INDEX " + table.substring(table.indexOf('.') + 1) + "_age ON " + table + " (created_millis)");
+    }
+
+    private boolean tableExists() {
+        try {
+            execute("SELECT message_id, outcome, created_millis FROM " + table + " WHERE 1 = 0");
+            return true;
+        } catch (SQLException missing) {
+            return false;
+        }
+    }
+
+    /**
+     * Records a message in the local transaction. Call it right after {@link Producer#begin}.
+     *
+     * @param connection that of the local transaction
+     * @throws SQLException also if a check has already rolled the message back; do not commit the message then
+     */
+    public void record(Connection connection, String transactionId) throws SQLException {
+        Arguments.require(
+                !connection.getAutoCommit(),
+                "the connection of the transaction table is in auto-commit mode; record the message in the local"
+                        + " transaction, and keep the table in that transaction's database");
+        try {
+            insert(connection, transactionId, COMMITTED, 0);
+        } catch (SQLException failure) {
+            throw !isDuplicate(failure)
+                    ? failure
+                    : new SQLTransactionRollbackException(
+                            "a transaction check has already rolled back the message " + transactionId
+                                    + "; roll back the local transaction, and run it again",
+                            failure.getSQLState(),
+                            failure);
+        }
+    }
+
+    @Override
+    public Outcome check(ReceivedMessage message) {
+        try {
+            return autoCommitted(connection -> check(connection, message));
+        } catch (SQLException failure) {
+            throw new IllegalStateException("the table " + table + " cannot be used: " + failure.getMessage(), failure);
+        }
+    }
+
+    private Outcome check(Connection connection, ReceivedMessage message) throws SQLException {
+        Outcome recorded = find(connection, message.messageId());
+        if (recorded != Outcome.UNKNOWN) {
+            return recorded;
+        }
+        if (clock.wallMillis() - message.bornTime().toEpochMilli() > retentionMillis / 2) {
+            throw new IllegalStateException("the row of this transaction may have expired from the table " + table
+                    + "; decide it with 'pharos transaction commit' or 'pharos transaction rollback'");
+        }
+        try {
+            insert(connection, message.messageId(), ROLLED_BACK, CHECK_TIMEOUT_SECONDS);
+            return Outcome.ROLLBACK;
+        } catch (SQLException failure) {
+            if (isDuplicate(failure)) {
+                return find(connection, message.messageId());
+            }
+            if (failure instanceof SQLTimeoutException || QUERY_CANCELED.equals(failure.getSQLState())) {
+                return Outcome.UNKNOWN;
+            }
+            throw failure;
+        }
+    }
+
+    /** Deletes the rows that are older than the retention, and returns their number. Call it about once an hour. */
+    public int deleteExpired() throws SQLException {
+        return autoCommitted(connection -> {
+            try (PreparedStatement delete =
+                    connection.prepareStatement("DELETE FROM " + table + " WHERE created_millis < ?")) {
+                delete.setBigDecimal(1, BigDecimal.valueOf(clock.wallMillis() - retentionMillis));
+                return delete.executeUpdate();
+            }
+        });
+    }
+
+    private Outcome find(Connection connection, String id) throws SQLException {
+        try (PreparedStatement select =
+                connection.prepareStatement("SELECT outcome FROM " + table + " WHERE message_id = ?")) {
+            select.setString(1, id);
+            select.setQueryTimeout(CHECK_TIMEOUT_SECONDS);
+            try (ResultSet rows = select.executeQuery()) {
+                if (!rows.next()) {
+                    return Outcome.UNKNOWN;
+                }
+                return COMMITTED.equals(rows.getString(1)) ? Outcome.COMMIT : Outcome.ROLLBACK;
+            }
+        }
+    }
+
+    /** A timeout of 0 keeps that of the connection. */
+    private void insert(Connection connection, String id, String outcome, int timeoutSeconds) throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(
+                "INSERT INTO " + table + " (message_id, outcome, created_millis) VALUES (?, ?, ?)")) {
+            insert.setString(1, id);
+            insert.setString(2, outcome);
+            insert.setLong(3, clock.wallMillis());
+            if (timeoutSeconds > 0) {
+                insert.setQueryTimeout(timeoutSeconds);
+            }
+            insert.executeUpdate();
+        }
+    }
+
+    private static boolean isDuplicate(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).startsWith(CONSTRAINT_VIOLATION);
+    }
+
+    private void execute(String sql) throws SQLException {
+        boolean unused = autoCommitted(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                return statement.execute(sql);
+            }
+        });
+    }
+
+    private interface Work<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    /** Whatever the pool's defaults are, each statement commits at once, and reads only committed rows. */
+    private <T> T autoCommitted(Work<T> work) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            boolean wasAutoCommit = connection.getAutoCommit();
+            connection.setAutoCommit(true);
+            boolean readsUncommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
+            if (readsUncommitted) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            }
+            try {
+                return work.run(connection);
+            } finally {
+                // A pool may close a connection after a timeout.
+                if (!connection.isClosed()) {
+                    if (readsUncommitted) {
+                        connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+                    }
+                    connection.setAutoCommit(wasAutoCommit);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.pharos.spring.autoconfigure;
+
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.client.producer.JdbcTransactionChecker;
+import io.pharos.client.producer.TransactionChecker;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+/** Records each half message in the thread's Spring transaction, and maintains the table. Thread-safe. */
+final class TransactionTable implements TransactionChecker, SmartInitializingSingleton, DisposableBean {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionTable.class);
+    private static final long CLEANUP_MINUTES = 10;
+
+    private final DataSource database;
+    private final JdbcTransactionChecker table;
+    private final ScheduledExecutorService cleanup = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "pharos-transaction-cleanup");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    TransactionTable(DataSource database, JdbcTransactionChecker table) {
+        this.database = database;
+        this.table = table;
+    }
+
+    /** By now, the application's own migrations have had their chance to create the table. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        try {
+            table.createTableIfMissing();
+        } catch (SQLException failure) {
+            throw new IllegalStateException("pharos.producer.transaction-table: " + failure.getMessage(), failure);
+        }
+        Future<?> unused = cleanup.scheduleWithFixedDelay(this::deleteExpired, 0, CLEANUP_MINUTES, TimeUnit.MINUTES);
+    }
+
+    private void deleteExpired() {
+        try {
+            LOG.debug("expired transactions deleted rows=[{}]", table.deleteExpired());
+        } catch (SQLException | RuntimeException failure) {
+            LOG.warn("expired transactions not deleted reason=[{}]", failure.getMessage());
+        }
+    }
+
+    @Override
+    public void begun(String transactionId) {
+        Assert.state(
+                TransactionSynchronizationManager.isActualTransactionActive(),
+                "the transaction table needs a Spring transaction; send in a @Transactional method");
+        Connection connection = DataSourceUtils.getConnection(database);
+        try {
+            table.record(connection, transactionId);
+        } catch (SQLException failure) {
+            String task = "recording a message in pharos.producer.transaction-table";
+            DataAccessException translated = new SQLExceptionSubclassTranslator().translate(task, null, failure);
+            throw translated != null ? translated : new UncategorizedSQLException(task, null, failure);
+        } finally {
+            DataSourceUtils.releaseConnection(connection, database);
+        }
+    }
+
+    @Override
+    public Outcome check(ReceivedMessage message) {
+        return table.check(message);
+    }
+
+    @Override
+    public void destroy() {
+        cleanup.shutdown();
+    }
+}

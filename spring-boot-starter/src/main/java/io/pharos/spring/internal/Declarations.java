@@ -1,0 +1,220 @@
+package io.pharos.spring.internal;
+
+import io.pharos.admin.AdminFailure;
+import io.pharos.admin.TopicDescription;
+import io.pharos.admin.Topics;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.client.internal.Namespace;
+import io.pharos.spring.DeclaredGroup;
+import io.pharos.spring.DeclaredTopic;
+import io.pharos.spring.PharosConnections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.util.Assert;
+
+/** Creates the declared topics and groups at startup, before the listeners start. Thread-safe. */
+public final class Declarations implements SmartInitializingSingleton, DisposableBean {
+    private static final Logger LOG = LoggerFactory.getLogger(Declarations.class);
+
+    private final ListableBeanFactory beans;
+    private final PharosProperties properties;
+    private final PharosConnections connections;
+
+    /** By connection. */
+    private final Map<String, Pending> pending = new ConcurrentHashMap<>();
+
+    private final List<StartRetry> retries = new CopyOnWriteArrayList<>();
+
+    /** {@code isBlocking} says after a failure whether the application must not run without the declaration. */
+    private record Declaration(String bean, Runnable create, BooleanSupplier isBlocking) {}
+
+    public Declarations(ListableBeanFactory beans, PharosProperties properties, PharosConnections connections) {
+        this.beans = beans;
+        this.properties = properties;
+        this.connections = connections;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (!properties.admin().autoCreate()) {
+            return;
+        }
+        beans.getBeansOfType(DeclaredTopic.class)
+                .forEach((bean, topic) -> pendingOf(bean, topic.connection())
+                        .add(new Declaration(bean, () -> create(topic), () -> !isRouted(topic))));
+        beans.getBeansOfType(DeclaredGroup.class)
+                .forEach((bean, group) -> pendingOf(bean, group.connection())
+                        .add(new Declaration(
+                                bean, () -> create(group), () -> exists(group).equals(Optional.of(false)))));
+        pending.forEach((connection, declarations) -> {
+            try {
+                declarations.apply();
+            } catch (UnavailableException failure) {
+                if (properties.failFast() && !declarations.isUsable) {
+                    throw new IllegalStateException(
+                            "the declared topics and groups were not created: " + failure.getMessage()
+                                    + ". To start while the cluster is down, set pharos.fail-fast=false",
+                            failure);
+                }
+                StartRetry retry = new StartRetry("declared topics and groups", failure);
+                retries.add(retry);
+                retry.start(declarations::apply, true);
+            }
+        });
+    }
+
+    /** Throws {@link UnavailableException} until the listeners of a connection can use what is declared for it. */
+    public void require(String connection) {
+        Pending declarations = pending.get(connection);
+        if (declarations == null || declarations.isUsable) {
+            return;
+        }
+        try {
+            declarations.apply();
+        } catch (UnavailableException failure) {
+            if (!declarations.isUsable) {
+                throw failure;
+            }
+        }
+    }
+
+    @Override
+    public void destroy() {
+        retries.forEach(StartRetry::cancel);
+    }
+
+    private Pending pendingOf(String bean, String connection) {
+        Assert.state(
+                connections.names().contains(connection),
+                "the bean [" + bean + "] names the unknown connection [" + connection + "]; define it in"
+                        + " pharos.connections");
+        return pending.computeIfAbsent(connection, Pending::new);
+    }
+
+    /** The declarations of one connection that have not been applied. */
+    private final class Pending {
+        private final String connection;
+        private final List<Declaration> declarations = new ArrayList<>();
+
+        /** Whether the rest can wait. One broker that is down must not keep an application from starting. */
+        volatile boolean isUsable;
+
+        Pending(String connection) {
+            this.connection = connection;
+        }
+
+        synchronized void add(Declaration declaration) {
+            declarations.add(declaration);
+        }
+
+        synchronized void apply() {
+            connections.client(connection).checkConnection(List.of());
+            UnavailableException postponed = null;
+            for (Declaration declaration : List.copyOf(declarations)) {
+                try {
+                    declaration.create.run();
+                    declarations.remove(declaration);
+                } catch (AdminFailure failure) {
+                    String reason =
+                            "the declaration in the bean [" + declaration.bean + "] failed: " + failure.getMessage();
+                    if (failure.reason() == AdminFailure.Reason.INVALID_ARGUMENT) {
+                        throw new IllegalStateException(reason, failure);
+                    }
+                    postponed = new UnavailableException(
+                            reason + "; if operators create topics and groups, set pharos.admin.auto-create=false",
+                            failure);
+                    if (declaration.isBlocking.getAsBoolean()) {
+                        throw postponed;
+                    }
+                }
+            }
+            isUsable = true;
+            if (postponed != null) {
+                throw postponed;
+            }
+        }
+    }
+
+    private String wireName(String connection, String name) {
+        return new Namespace(properties.namespaceOf(connection)).wrap(name);
+    }
+
+    private void create(DeclaredTopic topic) {
+        Topics topics = connections.admin(topic.connection()).topics();
+        String name = wireName(topic.connection(), topic.name());
+        try {
+            topics.create(name, topic.queues(), topic.attributes());
+        } catch (AdminFailure refused) {
+            if (refused.reason() == AdminFailure.Reason.INVALID_ARGUMENT || !isRouted(topic)) {
+                throw refused;
+            }
+            complete(topics, topics.describe(name), topic);
+        }
+    }
+
+    /** Operators may have changed the topic since it was created, so nothing is lowered or overwritten. */
+    private static void complete(Topics topics, TopicDescription existing, DeclaredTopic topic) {
+        if (existing.queues().stream().allMatch(queue -> queue.queueId() < topic.queues() - 1)) {
+            topics.addQueues(existing.name(), topic.queues());
+        }
+        Map<String, String> missing = new TreeMap<>(topic.attributes());
+        missing.keySet().removeAll(existing.attributes().keySet());
+        if (!missing.isEmpty()) {
+            topics.setAttributes(existing.name(), missing);
+        }
+        topic.attributes().forEach((key, declared) -> {
+            String actual = existing.attributes().getOrDefault(key, declared);
+            if (!actual.equals(declared)) {
+                LOG.warn(
+                        "topic differs from its declaration topic=[{}] attribute=[{}] actual=[{}] declared=[{}]",
+                        existing.name(),
+                        key,
+                        actual,
+                        declared);
+            }
+        });
+    }
+
+    private boolean isRouted(DeclaredTopic topic) {
+        try {
+            return !connections.client(topic.connection()).queues(topic.name()).isEmpty();
+        } catch (PharosException missing) {
+            return false;
+        }
+    }
+
+    private void create(DeclaredGroup group) {
+        String name = wireName(group.connection(), group.name());
+        try {
+            connections.admin(group.connection()).groups().create(name, group.maxRetries(), group.attributes());
+        } catch (AdminFailure refused) {
+            if (refused.reason() == AdminFailure.Reason.INVALID_ARGUMENT
+                    || !exists(group).orElse(false)) {
+                throw refused;
+            }
+            LOG.warn("existing group left unchanged group=[{}] reason=[{}]", name, refused.getMessage());
+        }
+    }
+
+    /** Empty if a broker does not say. */
+    private Optional<Boolean> exists(DeclaredGroup group) {
+        try {
+            List<String> all = connections.admin(group.connection()).groups().list();
+            return Optional.of(all.contains(wireName(group.connection(), group.name())));
+        } catch (AdminFailure unknown) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.pharos.spring.internal.listener;
+
+import io.pharos.base.Clock;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.internal.Arguments;
+import io.pharos.client.internal.Futures;
+import io.pharos.client.message.Message;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.spring.PharosTemplate;
+import io.pharos.spring.internal.Envelopes;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.util.Assert;
+
+/** Sends the return value of a listener method: to the topics of {@code @SendTo}, or as the reply to a request. Thread-safe. */
+final class ListenerResults {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerResults.class);
+    private static final Set<String> ASYNCHRONOUS = Set.of(
+            Future.class.getName(),
+            CompletionStage.class.getName(),
+            Flow.Publisher.class.getName(),
+            "org.reactivestreams.Publisher");
+
+    private final String group;
+    private final List<String> topics;
+    private final boolean batch;
+    private final PharosTemplate template;
+    private final LogLimiter warnings = new LogLimiter(Clock.system(), "unsent replies", Duration.ofSeconds(10), 5);
+
+    private ListenerResults(String group, List<String> topics, boolean batch, PharosTemplate template) {
+        this.group = group;
+        this.topics = topics;
+        this.batch = batch;
+        this.template = template;
+    }
+
+    /** Null for a {@code void} method. Throws {@link IllegalArgumentException} if the value could not be sent. */
+    static @Nullable ListenerResults of(
+            Class<?> beanClass,
+            Method method,
+            ListenerParameters parameters,
+            ListenerSettings settings,
+            UnaryOperator<String> resolver,
+            Supplier<PharosTemplate> template) {
+        SendTo own = AnnotatedElementUtils.findMergedAnnotation(method, SendTo.class);
+        if (method.getReturnType() == void.class) {
+            Assert.isTrue(own == null, "@SendTo has nothing to send; return a value, or remove it");
+            return null;
+        }
+        SendTo sendTo = own != null ? own : AnnotatedElementUtils.findMergedAnnotation(beanClass, SendTo.class);
+        List<String> topics = sendTo == null ? List.of() : ListenerSettings.split(sendTo.value(), resolver);
+        for (String topic : topics) {
+            Assert.isTrue(
+                    !settings.topics.contains(Arguments.topic(topic)) || settings.filters(),
+                    "it would receive its own results from the topic [" + topic + "]; name another one in @SendTo");
+        }
+        ResolvableType returned = ResolvableType.forMethodReturnType(method, beanClass);
+        Assert.isTrue(
+                !isAsynchronous(returned.toClass()),
+                "returning acknowledges the message, so the work must be done by then; return void, and add an"
+                        + " Acknowledgment parameter");
+        Assert.isTrue(
+                !parameters.isManual(),
+                "the message could be acknowledged before the return value is sent; return void, and send with the"
+                        + " PharosTemplate before you acknowledge");
+        ResolvableType one = parameters.isBatch() && Collection.class.isAssignableFrom(returned.toClass())
+                ? returned.asCollection().getGeneric()
+                : returned;
+        if (one.toClass() == Message.class) {
+            Assert.isTrue(topics.isEmpty(), "a Message names its own topic; remove @SendTo, or return the payload");
+        } else {
+            Assert.isTrue(
+                    !topics.isEmpty() || !parameters.isBatch(),
+                    "a batch listener cannot reply to requests; add @SendTo with a topic, or return void");
+            Assert.isTrue(
+                    !Envelopes.isEnvelope(one.toClass())
+                            || org.springframework.messaging.Message.class.isAssignableFrom(one.toClass()),
+                    one + " cannot be sent; return the payload or a Message");
+        }
+        return new ListenerResults(settings.id, topics, parameters.isBatch(), template.get());
+    }
+
+    private static boolean isAsynchronous(Class<?> type) {
+        return ASYNCHRONOUS.contains(type.getName())
+                || Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                        .anyMatch(ListenerResults::isAsynchronous);
+    }
+
+    /** Waits for the broker, so that a failed send has the received message retried. */
+    void send(Object result, ReceivedMessage received) {
+        List<Message> messages = new ArrayList<>();
+        for (Object value : batch && result instanceof Collection<?> values ? values : List.of(result)) {
+            Object present = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+            if (present instanceof Message message) {
+                messages.add(message);
+            } else if (present != null && topics.isEmpty()) {
+                reply(present, received);
+            } else if (present != null) {
+                topics.forEach(topic -> messages.add(template.message(topic, present)));
+            }
+        }
+        if (messages.size() == 1) {
+            template.send(messages.get(0));
+        } else {
+            Futures.join(Futures.all(messages.stream().map(template::sendAsync).toList()));
+        }
+    }
+
+    /** A retry would only repeat the work: it cannot reach a requester that is gone, or that has never asked. */
+    private void reply(Object value, ReceivedMessage request) {
+        byte[] body = template.message(request.topic(), value).body();
+        try {
+            template.producer().reply(request, body);
+        } catch (PharosException failure) {
+            if (warnings.allows()) {
+                LOG.warn(
+                        "return value not sent as a reply group=[{}] message=[{}] reason=[{}]",
+                        group,
+                        request,
+                        failure.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.pharos.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.testkit.TestCertificate;
+import io.pharos.testkit.TestPorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** The second cluster requires mutual TLS and signatures. */
+class ConnectionsTest extends StarterFixture {
+    private static final String SECRET = "a-long-enough-secret";
+
+    @TempDir
+    private Path directory;
+
+    private final int port = TestPorts.reserve();
+    private final Deque<AutoCloseable> servers = new ArrayDeque<>();
+    private TestCertificate certificate;
+
+    @BeforeEach
+    void createCertificate() throws Exception {
+        certificate = TestCertificate.create(directory, "server");
+    }
+
+    @AfterEach
+    void stopServers() throws Exception {
+        for (AutoCloseable server : servers) {
+            server.close();
+        }
+    }
+
+    private void startSecondCluster() throws Exception {
+        Path credentials = Files.writeString(
+                directory.resolve("credentials.json"),
+                "{\"credentials\":[{\"accessKey\":\"app\",\"secretKey\":\"" + SECRET + "\"}]}");
+        Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
+        Map<String, String> common = new HashMap<>(Map.of(
+                "bindAddress", "127.0.0.1",
+                "metricsPort", "-1",
+                "clientSigned", "true",
+                "credentialsFile", credentials.toString(),
+                "peerAccessKey", "app"));
+        common.putAll(Map.of(
+                "tls.enable", "true",
+                "tls.server.mode", "enforcing",
+                "tls.server.need.client.auth", "require",
+                "tls.server.certPath", certificate.certificate().toString(),
+                "tls.server.keyPath", certificate.key().toString(),
+                "tls.server.trustCertPath", certificate.certificate().toString(),
+                "tls.client.certPath", certificate.certificate().toString(),
+                "tls.client.keyPath", certificate.key().toString()));
+        Map<String, String> keys = new HashMap<>(common);
+        keys.putAll(Map.of("listenPort", Integer.toString(port), "dataDir", directory + "/nameserver"));
+        servers.push(NameServer.start(NameServerConfig.reader().flags(keys).build(), Clock.system()));
+        common.putAll(Map.of(
+                "listenPort", Integer.toString(TestPorts.reserve()),
+                "namesrvAddr", "127.0.0.1:" + port,
+                "storePathRootDir", directory + "/broker",
+                "mappedFileSizeCommitLog", "16777216",
+                "mappedFileSizeConsumeQueue", "60000",
+                "maxHashSlotNum", "1000",
+                "maxIndexNum", "100000"));
+        servers.push(Broker.start(BrokerConfig.reader().flags(common).build(), Clock.system()));
+    }
+
+    private static SslBundle bundleOf(TestCertificate own) {
+        PemSslStoreDetails trust =
+                PemSslStoreDetails.forCertificate(own.certificate().toUri().toString());
+        return SslBundle.of(
+                new PemSslStoreBundle(trust.withPrivateKey(own.key().toUri().toString()), trust));
+    }
+
+    static class Bridge {
+        final List<String> seen = new CopyOnWriteArrayList<>();
+
+        @PharosListener(topics = "${topic}", group = "${group}")
+        void local(String text) {
+            seen.add("local " + text);
+        }
+
+        @PharosListener(topics = "${topic}", group = "${group}", connection = "audit")
+        void remote(String text) {
+            seen.add("remote " + text);
+        }
+    }
+
+    @Test
+    void secondClusterJoinsOnceItIsUpAndItsBundleIsRenewed() throws Exception {
+        DefaultSslBundleRegistry bundles =
+                new DefaultSslBundleRegistry("audit", bundleOf(TestCertificate.create(directory, "other")));
+        ApplicationContextRunner bridge = application
+                .withBean(SslBundles.class, () -> bundles)
+                .withBean(Bridge.class)
+                .withBean(
+                        DeclaredTopic.class,
+                        () -> DeclaredTopic.named(topic).withQueues(2).withConnection("audit"))
+                .withPropertyValues(
+                        "pharos.listener.missing-topics-fatal=true",
+                        "pharos.connections.audit.name-server=127.0.0.1:" + port,
+                        "pharos.connections.audit.ssl-bundle=audit",
+                        "pharos.connections.audit.access-key=app",
+                        "pharos.connections.audit.secret-key=" + SECRET);
+        bridge.run(context -> assertThat(context).getFailure().hasMessageContaining("pharos.fail-fast=false"));
+
+        bridge.withPropertyValues("pharos.fail-fast=false").run(context -> {
+            HealthIndicator indicator = context.getBean(HealthIndicator.class);
+            PharosConnections connections = context.getBean(PharosConnections.class);
+            List<String> seen = context.getBean(Bridge.class).seen;
+            assertThat(context.getBean(PharosListenerRegistry.class).groups()).containsExactly("audit/" + group, group);
+            send("a");
+            await().until(() -> seen.contains("local a"));
+
+            startSecondCluster();
+            assertThat(indicator.health().getDetails().get("error")).asString().startsWith("connection [audit]");
+            bundles.updateBundle("audit", bundleOf(certificate));
+            await().until(() -> indicator.health().getStatus().equals(Status.UP));
+            connections.template("audit").send(topic, "b");
+
+            await().untilAsserted(() -> assertThat(seen).containsExactly("local a", "remote b"));
+            assertThat(connections.admin("audit").topics().describe(topic).queues())
+                    .hasSize(2);
+        });
+    }
+
+    @Test
+    void onlyAConnectionToTheDefaultClusterInheritsItsSecurity() throws Exception {
+        startSecondCluster();
+        application
+                .withBean(SslBundles.class, () -> new DefaultSslBundleRegistry("mq", bundleOf(certificate)))
+                .withPropertyValues(
+                        "pharos.name-server=127.0.0.1:" + port,
+                        "pharos.ssl-bundle=mq",
+                        "pharos.access-key=app",
+                        "pharos.secret-key=" + SECRET,
+                        "pharos.connections.same.namespace=other",
+                        "pharos.connections.stranger.access-key=stranger",
+                        "pharos.connections.stranger.secret-key=" + SECRET,
+                        "pharos.connections.far.name-server=127.0.0.1:" + port,
+                        "pharos.connections.far.ssl-bundle=mq")
+                .run(context -> {
+                    PharosConnections connections = context.getBean(PharosConnections.class);
+                    await().ignoreExceptions()
+                            .until(() ->
+                                    !connections.client("").queues("TBW102").isEmpty());
+
+                    connections.template("same").send(topic, "x");
+
+                    assertThat(connections.admin("").topics().list()).contains("other%" + topic);
+                    for (String refused : List.of("stranger", "far")) {
+                        assertThatThrownBy(() -> connections.client(refused).checkConnection(List.of()))
+                                .hasMessageContaining("code 16");
+                    }
+                });
+    }
+
+    @Test
+    void twoConnectionsToOneClusterCannotShareAGroup() {
+        application
+                .withBean(Bridge.class)
+                .withPropertyValues(
+                        "pharos.connections.audit.access-key=app", "pharos.connections.audit.secret-key=" + SECRET)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("give each its own group"));
+    }
+}

@@ -1,0 +1,208 @@
+package io.pharos.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.client.message.ReceivedMessage;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.Positive;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.validation.ValidationAutoConfiguration;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.messaging.handler.annotation.Headers;
+import org.springframework.messaging.handler.annotation.Payload;
+import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.messaging.support.MessageBuilder;
+
+class SignatureTest extends StarterFixture {
+    private static final String UNREADABLE =
+            "pharos.listener.dead-letter-on=" + MessageConversionException.class.getName();
+
+    abstract static class Recorder {
+        final List<Object> seen = new CopyOnWriteArrayList<>();
+    }
+
+    static class WithHeaders extends Recorder {
+        @PharosListener(topics = "${topic}", group = "${group}", ordered = true)
+        void on(
+                @Header("total") int total,
+                @Payload Order order,
+                @Header(name = "region", defaultValue = "eu") String region,
+                @Header("note") Optional<String> note,
+                @Header(name = PharosHeaders.TAG, required = false) @Nullable String tag,
+                @Header(PharosHeaders.KEYS) List<String> keys,
+                @Headers Map<String, Object> all) {
+            seen.addAll(
+                    List.of(order, total, region, note, String.valueOf(tag), keys, all.containsKey(PharosHeaders.TAG)));
+            seen.add(String.valueOf(all.get(PharosHeaders.RECEIVED_TOPIC)));
+        }
+    }
+
+    @Test
+    void headersAreConvertedAndAMissingOrWrongOneIsFatal() {
+        application.withBean(WithHeaders.class).withPropertyValues(UNREADABLE).run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            var message = template.message(topic, new Order(1));
+            template.send(message);
+            template.send(message.withProperty("total", "many"));
+            template.send(message.withProperty("total", "7")
+                    .withKeys("a", "b")
+                    .withProperty(PharosHeaders.TAG, "forged")
+                    .withProperty(PharosHeaders.RECEIVED_TOPIC, "forged"));
+
+            await().untilAsserted(() -> assertThat(context.getBean(WithHeaders.class).seen)
+                    .containsExactly(new Order(1), 7, "eu", Optional.empty(), "null", List.of("a", "b"), false, topic));
+            assertThat(causes(2))
+                    .satisfiesExactly(
+                            cause -> assertThat(cause).contains("has no header [total]"),
+                            cause -> assertThat(cause).contains("cannot read the header [total] as int"));
+        });
+    }
+
+    private List<String> causes(int count) {
+        return read("%DLQ%" + group, count).stream()
+                .map(dead -> dead.property(ReceivedMessage.FAILURE_CAUSE).orElseThrow())
+                .toList();
+    }
+
+    record Payment(@Positive int id) {}
+
+    static class Validates extends Recorder {
+        @PharosListener(topics = "${topic}", group = "${group}", deadLetterOn = MessageConversionException.class)
+        void on(@Payload @Valid Payment payment) {
+            seen.add(payment);
+        }
+    }
+
+    static class ValidatesBatch extends Recorder {
+        @PharosListener(
+                topics = "${topic}",
+                group = "${group}",
+                batch = true,
+                deadLetterOn = MessageConversionException.class)
+        void on(List<Message<@Valid Payment>> payments, @Header(PharosHeaders.RECEIVED_OFFSET) List<Long> offsets) {
+            assertThat(offsets).hasSameSizeAs(payments);
+            payments.forEach(payment -> seen.add(payment.getPayload()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Validates.class, ValidatesBatch.class})
+    void invalidPayloadBecomesADeadLetterAtOnceAndSparesItsNeighbours(Class<? extends Recorder> type) {
+        send(order(1), order(-77), "not JSON", order(2));
+        application
+                .withBean(type)
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("add spring-boot-starter-validation"));
+
+        application
+                .withConfiguration(AutoConfigurations.of(ValidationAutoConfiguration.class))
+                .withBean(type)
+                .run(context -> {
+                    await().untilAsserted(() -> assertThat(context.getBean(type).seen)
+                            .containsExactlyInAnyOrder(new Payment(1), new Payment(2)));
+                    assertThat(causes(2))
+                            .anySatisfy(cause -> assertThat(cause)
+                                    .contains("the payload is invalid: id ")
+                                    .doesNotContain("-77"))
+                            .anySatisfy(cause -> assertThat(cause).contains("cannot read the body"));
+                });
+    }
+
+    static class Forwards {
+        @PharosListener(topics = "${topic}", group = "${group}", ordered = true)
+        @SendTo("${topic}-out")
+        @Nullable
+        Message<Order> on(Message<Order> message) {
+            int id = message.getPayload().id();
+            return id == 0
+                    ? null
+                    : MessageBuilder.withPayload(new Order(id + 1))
+                            .copyHeaders(message.getHeaders())
+                            .build();
+        }
+    }
+
+    @Test
+    void forwardedMessageKeepsItsHeadersButIsNoDuplicate() {
+        application.withBean(Forwards.class).run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            template.send(topic, new Order(0));
+            template.send(
+                    topic,
+                    MessageBuilder.withPayload(new Order(1))
+                            .setHeader("total", 7)
+                            .setHeader(PharosHeaders.TAG, "paid")
+                            .setHeader(PharosHeaders.KEYS, "k")
+                            .setHeader(PharosHeaders.IDEMPOTENCY_KEY, "once")
+                            .build());
+
+            assertThat(read(topic, 2).get(1).idempotencyKey()).hasValue("once");
+            assertThat(read(topic + "-out", 1)).singleElement().satisfies(forwarded -> {
+                assertThat(forwarded.text()).isEqualTo(order(2));
+                assertThat(forwarded.properties()).isEqualTo(Map.of("total", "7"));
+                assertThat(forwarded.tag()).hasValue("paid");
+                assertThat(forwarded.keys()).containsExactly("k");
+                assertThat(forwarded.idempotencyKey()).isEmpty();
+            });
+            assertThatThrownBy(() -> template.send(
+                            topic,
+                            MessageBuilder.withPayload("x")
+                                    .setHeader("raw", new byte[1])
+                                    .build()))
+                    .hasMessageContaining("the header [raw] is a byte[]");
+        });
+    }
+
+    static class ForwardsBatch {
+        @PharosListener(topics = "${topic}", group = "${group}", batch = true, ordered = true, maxRetries = "0")
+        @SendTo("${topic}-out")
+        List<String> on(List<String> texts) {
+            return texts.stream().map(text -> text.repeat(4)).toList();
+        }
+    }
+
+    @Test
+    void batchSendsEachElementAndAFailedSendFailsItsMessage() {
+        send("a", "long", "b");
+        application
+                .withBean(ForwardsBatch.class)
+                .withPropertyValues("pharos.producer.max-message-size=8B")
+                .run(context -> {
+                    assertThat(read("%DLQ%" + group, 1))
+                            .map(ReceivedMessage::text)
+                            .containsExactly("long");
+                    await().untilAsserted(() -> assertThat(read(topic + "-out", 2))
+                            .map(ReceivedMessage::text)
+                            .contains("aaaa", "bbbb"));
+                });
+    }
+
+    static class Replies extends Recorder {
+        @PharosListener(topics = "${topic}", group = "${group}", ordered = true)
+        Order on(Order order) {
+            seen.add(order.id());
+            return new Order(order.id() * 2);
+        }
+    }
+
+    @Test
+    void returnValueAnswersARequestAndAPlainMessageIsNotRetried() {
+        send(order(1));
+        application.withBean(Replies.class).run(context -> {
+            assertThat(context.getBean(PharosTemplate.class).request(topic, new Order(21), Order.class, TIMEOUT))
+                    .isEqualTo(new Order(42));
+            assertThat(context.getBean(Replies.class).seen).containsExactly(1, 21);
+        });
+    }
+}

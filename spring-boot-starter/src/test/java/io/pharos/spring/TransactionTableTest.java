@@ -1,0 +1,176 @@
+package io.pharos.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.base.Clock;
+import io.pharos.client.message.Message;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.client.producer.JdbcTransactionChecker;
+import io.pharos.client.producer.Producer;
+import io.pharos.client.producer.TransactionChecker;
+import io.pharos.client.producer.TransactionChecker.Outcome;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** SpringExampleTest in the module interop has slow commits and crashes, on PostgreSQL. */
+class TransactionTableTest extends StarterFixture {
+    private final DataSource database = new DriverManagerDataSource("jdbc:h2:mem:" + group + ";DB_CLOSE_DELAY=-1");
+    private final JdbcTemplate sql = new JdbcTemplate(database);
+    private final TransactionTemplate transactions =
+            new TransactionTemplate(new DataSourceTransactionManager(database));
+    private final ApplicationContextRunner withoutDatabase = application.withPropertyValues(
+            "pharos.producer.group=" + group,
+            "pharos.producer.transaction-topics=" + topic,
+            "pharos.producer.transaction-table=outcomes");
+    private final ApplicationContextRunner checkout = withoutDatabase.withBean(DataSource.class, () -> database);
+
+    @AfterEach
+    void dropDatabase() throws SQLException {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SHUTDOWN");
+        }
+    }
+
+    @Test
+    void anotherInstanceDecidesWhatTheFirstHasLeftOpen() {
+        checkout.run(context -> {
+            Producer producer = context.getBean(Producer.class);
+            transactions.executeWithoutResult(status -> {
+                producer.begin(Message.of(topic, "rolled back")).close();
+                status.setRollbackOnly();
+            });
+            transactions.executeWithoutResult(
+                    status -> producer.begin(Message.of(topic, "committed")).close());
+        });
+
+        checkout.run(context -> {
+            await().until(() -> {
+                PHAROS.advance(Duration.ofSeconds(10));
+                return sql.queryForList("SELECT outcome FROM outcomes ORDER BY 1", String.class)
+                        .equals(List.of("C", "R"));
+            });
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("committed");
+        });
+    }
+
+    @Test
+    void rolledBackTransactionRunsAgainWithItsIdempotencyKey() {
+        String deduplicated = topic + "-once";
+        PHAROS.withTopic(deduplicated, 1, Map.of("dedup.window", "24h"));
+        checkout.run(context -> {
+            for (String attempt : List.of("first", "second")) {
+                transactions.executeWithoutResult(status -> {
+                    context.getBean(PharosTemplate.class)
+                            .sendInTransaction(Message.of(deduplicated, attempt).withIdempotencyKey("order-1"));
+                    if (attempt.equals("first")) {
+                        status.setRollbackOnly();
+                    }
+                });
+            }
+
+            assertThat(read(deduplicated, 1)).map(ReceivedMessage::text).containsExactly("second");
+        });
+    }
+
+    @Test
+    void messageThatCannotBeRecordedIsRolledBackAlthoughTheTransactionCommits() {
+        checkout.run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            new TransactionTemplate(new TransactionTest.Database())
+                    .executeWithoutResult(
+                            status -> assertThatThrownBy(() -> template.sendInTransaction(Message.of(topic, "lost")))
+                                    .hasMessageContaining("auto-commit mode"));
+            sql.execute("DROP TABLE outcomes");
+            transactions.executeWithoutResult(
+                    status -> assertThatThrownBy(() -> template.sendInTransaction(Message.of(topic, "lost")))
+                            .isInstanceOf(DataAccessException.class));
+            template.send(topic, "last");
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
+        });
+    }
+
+    @Test
+    void checkThatComesFirstMakesTheLocalTransactionFail() throws SQLException {
+        JdbcTransactionChecker checker = checker();
+        ReceivedMessage message = bornAgo(Duration.ZERO);
+
+        assertThat(checker.check(message)).isEqualTo(Outcome.ROLLBACK);
+        try (Connection connection = database.getConnection()) {
+            connection.setAutoCommit(false);
+            assertThatThrownBy(() -> checker.record(connection, message.messageId()))
+                    .hasMessageContaining("run it again");
+        }
+        assertThat(checker.check(message)).isEqualTo(Outcome.ROLLBACK);
+    }
+
+    @Test
+    void expiredRowsAreDeletedAndTheirMessagesAreNotRolledBack() throws SQLException {
+        JdbcTransactionChecker checker = checker();
+        ReceivedMessage old = bornAgo(Duration.ofDays(8));
+        sql.update(
+                "INSERT INTO outcomes VALUES (?, 'C', ?)",
+                old.messageId(),
+                old.bornTime().toEpochMilli());
+        assertThat(checker.check(old)).isEqualTo(Outcome.COMMIT);
+        assertThat(checker.check(bornAgo(Duration.ofDays(3)))).isEqualTo(Outcome.ROLLBACK);
+
+        assertThat(checker.deleteExpired()).isEqualTo(1);
+
+        assertThatThrownBy(() -> checker.check(old)).hasMessageContaining("pharos transaction commit");
+    }
+
+    private JdbcTransactionChecker checker() throws SQLException {
+        JdbcTransactionChecker checker = new JdbcTransactionChecker(database, "outcomes");
+        checker.createTableIfMissing();
+        return checker;
+    }
+
+    private static ReceivedMessage bornAgo(Duration age) {
+        Map<String, Object> values = Map.of(
+                "messageId", UUID.randomUUID().toString(),
+                "bornTime", Instant.ofEpochMilli(Clock.system().wallMillis()).minus(age));
+        return (ReceivedMessage) Proxy.newProxyInstance(
+                ReceivedMessage.class.getClassLoader(),
+                new Class<?>[] {ReceivedMessage.class},
+                (proxy, method, arguments) -> values.get(method.getName()));
+    }
+
+    @Test
+    void wrongSetUpFailsTheStartupWithItsRemedy() {
+        assertFails(withoutDatabase, "needs one DataSource bean");
+        assertFails(
+                checkout.withClassLoader(new FilteredClassLoader("org.springframework.jdbc")),
+                "add spring-boot-starter-jdbc");
+        assertFails(
+                checkout.withBean(TransactionChecker.class, () -> message -> Outcome.COMMIT), "remove your own bean");
+        assertFails(checkout.withPropertyValues("pharos.producer.transaction-table=a;b"), "use letters, digits");
+        assertFails(checkout.withPropertyValues("pharos.producer.transaction-retention=1m"), "at least 1 hour");
+        assertFails(
+                checkout.withPropertyValues("pharos.producer.transaction-table=absent.t"), "run CREATE TABLE absent.t");
+    }
+
+    private static void assertFails(ApplicationContextRunner runner, String remedy) {
+        runner.run(context -> assertThat(context).getFailure().hasStackTraceContaining(remedy));
+    }
+}
