@@ -15,6 +15,8 @@ import io.pharos.client.consumer.PushConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.metrics.MicrometerMetrics;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
+import io.pharos.protocol.broker.MessageQueue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -236,13 +238,41 @@ class ListenerControlTest extends ClusterFixture {
         await().until(() -> calls.size() == 4);
         consumer.pause();
         send(topic, 2, 4);
+        assertThat(read(topic, 4)).hasSize(4);
         consumer.seek(StartPosition.LATEST);
-        await().until(() -> cluster.offset(group, topic) == 4);
-        consumer.seek(client.queues(topic).get(0), 3);
-        await().until(() -> cluster.offset(group, topic) == 3);
+        assertThat(cluster.offset(group, topic)).isEqualTo(4);
+        MessageQueue queue = client.queues(topic).get(0);
+        assertThatThrownBy(() -> consumer.seek(queue, 5)).hasMessageContaining("from 0 to 4");
+        consumer.seek(queue, 3);
+        assertThat(cluster.offset(group, topic)).isEqualTo(3);
         consumer.resume();
 
         await().untilAsserted(() -> assertThat(calls).containsExactly("0/0", "1/0", "0/0", "1/0", "3/0"));
+    }
+
+    @Test
+    void seekEndsTheReplayOfAnOperatorsReset() {
+        int count = 200;
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        send(topic, 0, count);
+        assertThat(read(topic, count)).hasSize(count);
+        // It can fetch only a part of the queue.
+        PushConsumer consumer = listen(
+                builder(client, Kind.PULL).prefetchBytes(1024).startFrom(StartPosition.LATEST), Kind.PULL, message -> {
+                    released.join();
+                });
+        await().until(() -> cluster.offset(group, topic) == count);
+        cluster.call(new InvokeBrokerToResetOffset(group, topic, 0, 1L, 0, true));
+        try {
+            await().until(() -> !calls.isEmpty());
+            consumer.seek(StartPosition.LATEST);
+        } finally {
+            released.complete(null);
+        }
+
+        assertThat(cluster.offset(group, topic)).isEqualTo(count);
+        send(topic, count, count + 1);
+        await().until(() -> cluster.offset(group, topic) == count + 1);
     }
 
     @Test

@@ -187,7 +187,9 @@ public final class OffsetHandlers {
                 member == null && generation == null && !exchange.command().isOneWay();
         Caller.Kind ofConsumer = member == null || member.membership().isPushed() ? Caller.Kind.PUSH : Caller.Kind.POLL;
         return new Caller(
-                isTool || (member == null && ContinuedPull.DELIBERATE.equals(generation))
+                isTool
+                                || ContinuedPull.SEEK.equals(generation)
+                                || (member == null && ContinuedPull.DELIBERATE.equals(generation))
                         ? Caller.Kind.TOOL
                         : ofConsumer,
                 exchange.connection(),

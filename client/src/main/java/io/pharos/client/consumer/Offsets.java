@@ -3,6 +3,7 @@ package io.pharos.client.consumer;
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -95,12 +96,20 @@ final class Offsets {
 
     /** Commits after the queue's previous commit has ended, so that the two cannot be reordered. */
     CompletableFuture<?> commit(AssignedQueue queue, long offset) {
+        return commit(queue, offset, queue.logId);
+    }
+
+    /** Brokers assume that a listener never seeks, unless it says so. */
+    CompletableFuture<?> commitSeek(AssignedQueue queue, long offset) {
+        return commit(queue, offset, context.settings.broadcast() ? null : ContinuedPull.SEEK);
+    }
+
+    private CompletableFuture<?> commit(AssignedQueue queue, long offset, @Nullable String generation) {
         if (offset == AssignedQueue.UNKNOWN || !QueueLocks.mayConsume(context, queue)) {
             return queue.lastCommit.handle((done, failure) -> offset);
         }
         queue.committedOffset = offset;
         queue.committedNanos = context.nowNanos();
-        String generation = queue.logId;
         queue.lastCommit = queue.lastCommit
                 .handle((done, failure) -> offset)
                 .thenCompose(value -> store.store(queue.id, value, generation));

@@ -2,6 +2,7 @@ package io.pharos.client.consumer;
 
 import io.pharos.client.error.ClientInterruptedException;
 import io.pharos.client.error.UnavailableException;
+import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
@@ -118,20 +119,30 @@ final class PullDispatcher implements Dispatcher {
                     .forEach(queue -> offsets.put(queue, member.offsets.lookUp(queue.id, position)));
         });
         Futures.join(Futures.all(List.copyOf(offsets.values())));
-        context.guard.run(() -> {
+        Futures.join(context.guard.get(() -> {
             offsets.keySet().removeIf(queue -> queue.revoked);
             offsets.keySet().forEach(this::requireLock);
-            offsets.forEach((queue, offset) -> member.fetcher.seek(queue, offset.join()));
-        });
+            return Futures.all(offsets.entrySet().stream()
+                    .map(target -> move(target.getKey(), target.getValue().join()))
+                    .toList());
+        }));
     }
 
     @Override
     public void seek(MessageQueue queue, long offset) {
-        context.guard.run(() -> {
+        long end = Futures.join(
+                context.guard.get(() -> member.offsets.lookUp(member.assigned(queue).id, StartPosition.LATEST)));
+        Arguments.require(offset <= end, "the offset is after the end of " + queue + "; use one from 0 to " + end);
+        Futures.join(context.guard.get(() -> {
             AssignedQueue assigned = member.assigned(queue);
             requireLock(assigned);
-            member.fetcher.seek(assigned, offset);
-        });
+            return Futures.all(List.of(move(assigned, offset)));
+        }));
+    }
+
+    private CompletableFuture<?> move(AssignedQueue queue, long offset) {
+        member.fetcher.seek(queue, offset);
+        return member.offsets.commitSeek(queue, offset);
     }
 
     /** Acquiring the lock would replace the position with the stored offset. */

@@ -59,17 +59,17 @@ public final class PushConsumer implements AutoCloseable {
     }
 
     /**
-     * Moves this member's queues to their start, their end, or a time. Pending retries in the group's retry topic stay.
+     * Moves this member's queues to their start, their end, or a time, and commits that. Pending retries in the group's retry topic stay.
      * Running calls finish, but their outcome is ignored.
      *
      * @throws InvalidArgumentException if the consumer pops
-     * @throws PharosException if a broker does not report the offset; no queue is moved then
+     * @throws PharosException if a broker fails. If only a commit has failed, the consumer has moved, and repeats the commit
      */
     public void seek(StartPosition position) {
         dispatcher.seek(position);
     }
 
-    /** As {@link #seek(StartPosition)}, for one queue of {@link #assignment}. The broker corrects an offset outside the queue. */
+    /** As {@link #seek(StartPosition)}, for one queue of {@link #assignment}. */
     public void seek(MessageQueue queue, long offset) {
         Arguments.require(offset >= 0, "an offset cannot be negative; use a StartPosition for the ends of a queue");
         dispatcher.seek(queue, offset);

@@ -95,7 +95,7 @@ class WebServiceAndWorkerTest {
                         "Worker",
                         release,
                         "--worker=" + workerOf(release),
-                        "--pharos.listener.retry-delay-level=1"));
+                        "--pharos.listener.retry-delay=1s"));
             }
 
             for (String release : RELEASES) {

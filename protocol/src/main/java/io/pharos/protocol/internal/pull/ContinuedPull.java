@@ -19,6 +19,9 @@ public record ContinuedPull(Request request, String logId) implements Request {
     /** In a commit, the generation of an offset that the consumer has chosen. A pull leaves the field out instead. */
     public static final String DELIBERATE = "*";
 
+    /** In a commit, marks a listener's seek. Like a tool's commit, it may skip what a reset would deliver again. */
+    public static final String SEEK = "!";
+
     @Override
     public RequestSpec<?> spec() {
         return request.spec();
