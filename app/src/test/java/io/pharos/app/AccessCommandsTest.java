@@ -307,6 +307,32 @@ class AccessCommandsTest {
     }
 
     @Test
+    void eachRepairNeedsItsDocumentedRights() throws Exception {
+        secure("a");
+        admin("topic create orders -q 1");
+        admin("produce orders first");
+        admin("group create billing");
+        admin("user create oncall --save " + directory.resolve("oncall.json"));
+        admin("acl grant oncall Get,List *");
+
+        deniedUntilGranted("group reset billing -t orders --queue 0 --offset 0", "Update Group:billing Topic:orders");
+        String id = admin("group skip billing -t orders --queue 0 --dry-run -o json")
+                .replaceAll("(?s).*\"id\":\"(\\w+)\".*", "$1");
+        deniedUntilGranted("group skip billing -t orders --queue 0", "Sub Topic:orders");
+        admin("acl grant oncall Sub Topic:%DLQ%billing");
+        deniedUntilGranted("dlq drop billing --id " + id, "Delete Topic:%DLQ%billing");
+        deniedUntilGranted("topic purge orders", "Delete Topic:orders");
+        admin("group create audit");
+        deniedUntilGranted("group forget audit -t orders", "Update Group:audit");
+    }
+
+    private void deniedUntilGranted(String command, String rights) {
+        assertThat(cluster.fails(command + " -y" + as("oncall"))).contains("has no permission");
+        admin("acl grant oncall " + rights);
+        cluster.ok(command + " -y" + as("oncall"));
+    }
+
+    @Test
     void secretsAreShownOnceAndRotated() throws Exception {
         secure("a");
         String secret = admin("user create shop").replaceAll("(?s).*not shown again: (\\S+).*", "$1");

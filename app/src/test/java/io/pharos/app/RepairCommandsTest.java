@@ -10,9 +10,11 @@ import io.pharos.admin.Plan;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.consumer.PushConsumer;
+import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.ConsumeStats;
 import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.broker.GroupConfig;
@@ -243,6 +245,22 @@ class RepairCommandsTest {
             assertThat(cluster.run("doctor").out()).doesNotContain("left_topic");
         }
         assertLag("mover", 0);
+    }
+
+    @Test
+    void pollingConsumerGetsResentLettersFromTheRetryTopic() {
+        cluster.ok("topic create rows -q 1 -b a");
+        fill(a, "rows", 1);
+        commit(a, "loader", "rows", 0);
+        cluster.ok("group skip loader -t rows --queue 0 -y");
+        cluster.ok("dlq resend loader -y");
+
+        try (PollConsumer consumer = client.consumer("loader")
+                .subscribe("rows")
+                .subscribe("%RETRY%loader")
+                .startPolling()) {
+            assertThat(consumer.poll(LONG)).map(ReceivedMessage::text).containsExactly("m0");
+        }
     }
 
     @Test

@@ -108,6 +108,8 @@ final class OwedPrograms {
                 single(SEND, holdThree, new Advance(5), SEND, new Purge(TOPIC, true), DESCRIBE, POP),
                 "a skip keeps the other receipts",
                 single(SEND, holdThree, new Acknowledge(GROUP, 0), SKIP, DESCRIBE, new Acknowledge(GROUP, 1), DESCRIBE),
+                "a reset ends the receipts that keep a group from forgetting a topic",
+                single(SEND, holdThree, new Reset(GROUP, TOPIC, Reset.Target.EARLIEST), new Forget(GROUP, TOPIC)),
                 "a group that has forgotten a topic reads it as a new one",
                 single(SEND, POP, new Forget(GROUP, TOPIC), PULL),
                 "repairs in a batch topic survive a change of master",

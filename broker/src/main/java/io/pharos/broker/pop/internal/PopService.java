@@ -370,8 +370,10 @@ public final class PopService implements MasterService {
     /** Whether a consumer of a group holds a message whose invisible time has not ended. */
     public boolean holdsMessages(String group, String topic) {
         long nowMillis = context.setup().clock.wallMillis();
-        return context.state().of(new GroupTopic(group, topic)).values().stream()
-                .anyMatch(queue -> queue.lowestLease(nowMillis).isPresent());
+        GroupTopic key = new GroupTopic(group, topic);
+        return context.state().of(key).entrySet().stream()
+                .anyMatch(queue -> queue.getValue().lowestLease(nowMillis).isPresent()
+                        && !context.offsets().isOutdated(key.queue(queue.getKey()), queue.getValue()));
     }
 
     /** Acknowledges, for an operator, the unacknowledged messages from an offset to before another, whoever holds them. */
@@ -449,10 +451,10 @@ public final class PopService implements MasterService {
         return lease == null ? 0 : Math.max(0, lease.attempts() - 1);
     }
 
-    /** Null if the group has no pop state in the queue. */
+    /** Null if the group has no pop state in the queue, or was moved away from it. */
     public @Nullable PopStatus statusOf(GroupQueue key, long offset) {
         PopQueue queue = context.state().find(key);
-        if (queue == null) {
+        if (queue == null || context.offsets().isOutdated(key, queue)) {
             return null;
         }
         // The cursor first, so that a delivery in between is not mistaken for an acknowledgement.

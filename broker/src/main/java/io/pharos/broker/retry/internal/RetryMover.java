@@ -320,10 +320,7 @@ public final class RetryMover implements PopListener, MasterService {
     private boolean isAcknowledged(String group, MessageRecord record) {
         PopStatus status =
                 sources.pops.statusOf(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset());
-        return status != null
-                && status.wasPassed()
-                && status.visibleAt() < 0
-                && offsets.findReset(group, record.topic(), record.queueId()).isEmpty();
+        return status != null && status.wasPassed() && status.visibleAt() < 0;
     }
 
     /** Apache RocketMQ's pop retries do not name their topic, which a push consumer needs. */

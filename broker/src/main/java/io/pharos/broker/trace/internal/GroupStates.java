@@ -198,10 +198,7 @@ record GroupStates(Tracer.Sources sources) {
 
     /** Null unless the group pops from the record's queue. */
     private @Nullable PopStatus popStatus(String group, MessageRecord record) {
-        return sources.offsets()
-                                .findReset(group, record.topic(), record.queueId())
-                                .isEmpty()
-                        && sources.pops().poppedLast(group, record.topic())
+        return sources.pops().poppedLast(group, record.topic())
                 ? sources.pops().statusOf(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset())
                 : null;
     }

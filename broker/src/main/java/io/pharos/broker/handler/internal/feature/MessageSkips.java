@@ -82,14 +82,7 @@ record MessageSkips(
                         .anyMatch(member -> member.membership().isPushed()
                                 ? !pops.assignsPop(queue.group(), queue.topic())
                                 : !"CONSUME_POP".equals(member.membership().consumeType()));
-        return status != null
-                && status.visibleAt() >= 0
-                && !isPulled
-                && offset
-                        >= offsets.find(queue.group(), queue.topic(), queue.queueId())
-                                .orElse(0)
-                && offsets.findReset(queue.group(), queue.topic(), queue.queueId())
-                        .isEmpty();
+        return status != null && status.visibleAt() >= 0 && !isPulled;
     }
 
     private MessageRecord read(GroupQueue queue, long offset) throws IOException {
