@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -252,6 +253,29 @@ class ClientCompatibilityTest {
 
         await().until(() -> admin.run(nameServer, "topicList").out().contains("%DLQ%failing"));
         assertThat(seen).containsExactly("Created0" + id, "Created1" + id);
+    }
+
+    @Test
+    void exactRetryDelayIsATimerWhereTheBrokerHasTimers() {
+        List<ReceivedMessage> calls = new CopyOnWriteArrayList<>();
+        producer.send(Message.of("Timed", "x"));
+        client.consumer("timed")
+                .subscribe("Timed")
+                .allowMissingTopics()
+                .retryDelay(Duration.ofSeconds(2))
+                .listen(message -> {
+                    calls.add(message);
+                    if (message.retries() < 2) {
+                        throw new IOException("failing on purpose");
+                    }
+                });
+
+        await().until(() -> calls.size() >= 3);
+        assertThat(calls).map(call -> call.topic() + call.retries()).startsWith("Timed0", "Timed1", "Timed2");
+        for (ReceivedMessage retry : calls.subList(1, 3)) {
+            assertThat(retry.property("TIMER_DELAY_MS")).hasValue("2000");
+            assertThat(retry.property("TIMER_OUT_MS").isPresent()).isEqualTo(kind != Broker.Kind.OLD_STOCK);
+        }
     }
 
     @Test

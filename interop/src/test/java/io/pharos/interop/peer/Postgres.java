@@ -20,24 +20,28 @@ public final class Postgres implements AutoCloseable {
     public static final String USER = "pharos";
 
     /** PostgreSQL refuses to run as root. */
+    private static final int NOBODY = 65534;
+
     private static final List<String> AS_NOBODY =
-            List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
+            List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups");
 
     private final int port = TestPorts.reserve();
     private final Path directory = Files.createTempDirectory("pharos-postgres");
     private final boolean isRoot = Files.getAttribute(directory, "unix:uid").equals(0);
-    private final Path programs;
+    private final Path programs = programDirectory();
     private final Process server;
 
     /** Starts the {@code postgres} on the PATH, or skips the test. */
     public static Postgres start(String subject) throws IOException, InterruptedException {
-        Prerequisites.requirePrograms(subject, "postgres", "initdb", "pg_ctl", "psql");
+        Prerequisites.requirePrograms(subject, "postgres");
         return new Postgres();
     }
 
     private Postgres() throws IOException, InterruptedException {
         try {
-            programs = accessiblePrograms();
+            if (isRoot) {
+                Files.setAttribute(directory, "unix:uid", NOBODY);
+            }
             run(unprivileged(
                     "initdb", "-D", "data", "-U", USER, "--auth=trust", "--no-sync", "--no-locale", "-E", "UTF8"));
             server = builder(unprivileged(
@@ -74,29 +78,15 @@ public final class Postgres implements AutoCloseable {
         }
     }
 
-    /** A conda environment in root's home is closed to other users, so they get a copy. */
-    private Path accessiblePrograms() throws IOException, InterruptedException {
-        Path bin = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+    /** The PATH may have only a link to {@code postgres}, as on Debian. */
+    private static Path programDirectory() throws IOException {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                 .map(entry -> Path.of(entry, "postgres"))
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElseThrow()
                 .toRealPath()
-                .resolve("..")
-                .normalize();
-        if (!isRoot) {
-            return bin;
-        }
-        Files.setAttribute(directory, "unix:uid", 65534);
-        if (!Files.isDirectory(bin.resolveSibling("conda-meta"))) {
-            return bin;
-        }
-        Path copy = Files.createDirectory(directory.resolve("installation"));
-        for (String part : List.of("bin", "lib", "share")) {
-            run(List.of("cp", "-R", "-P", bin.resolveSibling(part).toString(), copy.toString()));
-        }
-        run(List.of("chmod", "-R", "a+rX", copy.toString()));
-        return copy.resolve("bin");
+                .resolveSibling(".");
     }
 
     private List<String> unprivileged(String program, String... arguments) {
