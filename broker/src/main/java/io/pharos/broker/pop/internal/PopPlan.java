@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -106,11 +107,32 @@ final class PopPlan {
         int room = poll.request().maxMessages() - messages;
         PopQueue.Offer offer = queue.offer(nowMillis, room, poll.request().ordered(), poll.attemptHash());
         if (!offer.due().isEmpty()) {
+            offer = withoutDeleted(key, queue, offer, room);
+        }
+        if (!offer.due().isEmpty()) {
             addDue(key, queue, offer);
         }
         if (offer.next() >= 0 && mayLeaseNew && !isFull()) {
             addNew(key, queue, offer);
         }
+    }
+
+    /** Ends all leases of messages that retention has deleted. They would hold the group's offset, and hide the retries after them. */
+    private PopQueue.Offer withoutDeleted(GroupQueue key, PopQueue queue, PopQueue.Offer offer, int room)
+            throws IOException {
+        long min = context.source().minOffset(key.topic(), key.queueId());
+        if (queue.position().consumed() >= min) {
+            return offer;
+        }
+        Map<Long, List<Long>> deleted = queue.leasedByPopTime(0, min);
+        int count = deleted.values().stream().mapToInt(List::size).sum();
+        PopQueue.Offer all = queue.offer(nowMillis, room + count, poll.request().ordered(), poll.attemptHash());
+        deleted.forEach((time, offsets) -> submit(queue, all, new PopChange.Ack(key, offsets, time), true));
+        List<Lease> due = all.due().stream()
+                .filter(lease -> lease.offset() >= min)
+                .limit(room)
+                .toList();
+        return new PopQueue.Offer(due, all.repeated(), all.next(), all.generation());
     }
 
     private void addDue(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
