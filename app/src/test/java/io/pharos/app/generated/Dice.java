@@ -39,6 +39,11 @@ final class Dice {
         group = mostlyFirst(World.GROUPS);
     }
 
+    /** The next steps use another queue of the same topic. */
+    void chooseQueue(int id) {
+        queue = new QueueRef(queue.topic(), queue.broker(), id);
+    }
+
     boolean chance(int percent) {
         return random.nextInt(100) < percent;
     }

@@ -49,11 +49,11 @@ final class Exemptions {
                     """),
             entry("Members, rebalances and queue locks", """
                     GET_CONSUMER_LIST_BY_GROUP NOTIFY_CONSUMER_IDS_CHANGED LOCK_BATCH_MQ UNLOCK_BATCH_MQ
-                    GET_CONSUMER_CONNECTION_LIST GET_PRODUCER_CONNECTION_LIST GET_ALL_PRODUCER_INFO QUERY_ASSIGNMENT
+                    GET_CONSUMER_CONNECTION_LIST GET_ALL_PRODUCER_INFO QUERY_ASSIGNMENT
                     SET_MESSAGE_REQUEST_MODE GET_ALL_MESSAGE_REQUEST_MODE
                     """),
             entry("Filters", "CHECK_CLIENT_CONFIG"),
-            entry("Transaction checks", "CHECK_TRANSACTION_STATE RESUME_CHECK_HALF_MESSAGE"),
+            entry("Discarded transactions", "RESUME_CHECK_HALF_MESSAGE"),
             entry("Replies", "SEND_REPLY_MESSAGE SEND_REPLY_MESSAGE_V2 PUSH_REPLY_MESSAGE_TO_CLIENT"),
             entry("Changes of settings", """
                     UPDATE_NAMESRV_CONFIG PUT_KV_CONFIG GET_KV_CONFIG DELETE_KV_CONFIG

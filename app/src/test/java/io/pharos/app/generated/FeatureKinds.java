@@ -3,7 +3,9 @@ package io.pharos.app.generated;
 import static io.pharos.app.generated.StepKind.kind;
 
 import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.step.ClientSteps.AnswerChecks;
 import io.pharos.app.generated.step.ClientSteps.PollAll;
+import io.pharos.app.generated.step.ClientSteps.WhileJavaPolls;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroupAsRelease49;
 import io.pharos.app.generated.step.LiteSteps.AcknowledgeLite;
 import io.pharos.app.generated.step.LiteSteps.CreateLite;
@@ -16,10 +18,13 @@ import io.pharos.app.generated.step.LiteSteps.ShowLite;
 import io.pharos.app.generated.step.LiteSteps.Subscribe;
 import io.pharos.app.generated.step.LiteSteps.Unsubscribe;
 import io.pharos.app.generated.step.MachineSteps.Advance;
+import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MessageSteps.ReadFiltered;
 import io.pharos.app.generated.step.MessageSteps.Trace;
 import io.pharos.app.generated.step.PrioritySteps.SendWithPriority;
 import io.pharos.app.generated.step.ProducerSteps.Requeue;
+import io.pharos.app.generated.step.ProducerSteps.SendHalf;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.QuotaSteps.DeleteTopicQuota;
 import io.pharos.app.generated.step.QuotaSteps.SendOversized;
@@ -29,6 +34,7 @@ import io.pharos.app.generated.step.RetentionSteps.MoveToTier;
 import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
 import io.pharos.app.generated.step.RetentionSteps.SetRetention;
 import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.UserSteps.ChangeSecret;
 import io.pharos.app.generated.step.UserSteps.CreateUser;
 import io.pharos.app.generated.step.UserSteps.EnableUser;
@@ -37,8 +43,11 @@ import io.pharos.app.generated.step.UserSteps.PeekAsUser;
 import io.pharos.app.generated.step.UserSteps.Revoke;
 import io.pharos.app.generated.step.UserSteps.SendAsUser;
 import io.pharos.app.generated.step.UserSteps.ShowRights;
+import io.pharos.app.generated.step.ViewSteps.InspectDrain;
+import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.CleanUp;
 import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.GetProducerConnectionList;
 import io.pharos.protocol.broker.PopLiteMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.TraceMessage;
@@ -138,8 +147,20 @@ final class FeatureKinds {
 
     private static List<StepKind> others() {
         return List.of(
-                kind(PollAll.class, 4, dice -> new PollAll(dice.group(), dice.topic()))
+                kind(PollAll.class, 2, dice -> new PollAll(dice.group(), dice.topic()))
                         .of(Feature.PULL),
+                kind(WhileJavaPolls.class, 1, FeatureKinds::whileJavaPolls)
+                        .of(Feature.LOSSES)
+                        .needs(Step.Sending.class),
+                kind(
+                                AnswerChecks.class,
+                                2,
+                                dice -> new AnswerChecks(dice.chance(70)),
+                                CheckTransactionState.SPEC,
+                                GetProducerConnectionList.SPEC)
+                        .of(Feature.WAITING_MESSAGES)
+                        .needs(SendHalf.class),
+                kind(InspectDrain.class, 1, dice -> new InspectDrain(dice.broker())),
                 kind(Requeue.class, 3, dice -> new Requeue(dice.age()))
                         .of(Feature.DEDUPLICATION)
                         .needs(SendSingly.class),
@@ -169,5 +190,12 @@ final class FeatureKinds {
                         .showsIn(Step.Reading.class),
                 kind(ReadFiltered.class, 1, dice -> new ReadFiltered(dice.queue(), dice.flip())),
                 kind(Trace.class, 4, dice -> new Trace(dice.topic(), dice.age()), TraceMessage.SPEC));
+    }
+
+    private static WhileJavaPolls whileJavaPolls(Dice dice) {
+        Step loss = new LoseMessages(dice.group(), dice.queue(), dice.between(1, 3));
+        Step meanwhile =
+                dice.any(List.of(loss, loss, new DeleteTopic(dice.topic()), new Restart(dice.broker(), dice.flip())));
+        return new WhileJavaPolls(dice.group(), dice.queue(), meanwhile, dice.oneOf(2, 6, 20));
     }
 }

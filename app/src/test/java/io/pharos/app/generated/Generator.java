@@ -10,6 +10,7 @@ import io.pharos.app.generated.step.LiteSteps.CreateLite;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
 import io.pharos.app.generated.step.UserSteps.CreateUser;
 import io.pharos.app.generated.step.World;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ final class Generator {
             // Without sends and consumers, or without a topology's own steps, a program would show little.
             boolean isOwn = topology != Topology.SINGLE
                     && kind.feature() != Feature.LITE_TOPICS
-                    && kind.topologies().size() <= 2;
+                    && kind.topologies().size() < Topology.values().length;
             boolean isEssential = kind.type() == SendSingly.class || Step.Reading.class.isAssignableFrom(kind.type());
             if (kind.topologies().contains(topology)
                     && (isOwn || (dice.has(kind.feature()) && (isEssential || dice.chance(70))))) {
@@ -95,11 +96,13 @@ final class Generator {
         add(kind);
     }
 
-    /** A deleted name is soon used again, or most later steps would be impossible. */
+    /** A deleted name is soon used again, or most later steps would be impossible. A resize shows in the last queue. */
     private void add(StepKind kind) {
         Step step = kind.draw().apply(dice);
         steps.add(step);
-        if (step instanceof DeleteTopic && dice.chance(95)) {
+        if (step instanceof ResizeTopic resize) {
+            dice.chooseQueue(resize.queues() - 1);
+        } else if (step instanceof DeleteTopic && dice.chance(95)) {
             steps.add(StepKinds.createTopic(dice, step.topic()));
         } else if ((step instanceof DeleteGroup || step instanceof DeleteGroupAsRelease49) && dice.chance(95)) {
             steps.add(StepKinds.createGroup(dice, step.group()));

@@ -2,20 +2,15 @@ package io.pharos.app.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.app.generated.client.Clients;
-import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
-import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
-import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.Pop;
-import io.pharos.app.generated.step.ProducerSteps.Recall;
 import io.pharos.app.generated.step.ProducerSteps.SendDelayed;
 import io.pharos.app.generated.step.ProducerSteps.SendHalf;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
@@ -63,13 +58,6 @@ final class Regressions {
                     new SendTimed(QUEUE, 2),
                     new SendDelayed(QUEUE, 1),
                     new ResizeTopic("orders", 1)),
-            "a late recall over gRPC is no server error",
-            program(
-                    Topology.SINGLE,
-                    new UseClient(Clients.Kind.GRPC),
-                    new SendTimed(QUEUE, 1),
-                    new Advance(2),
-                    new Recall(0)),
             "a commit of the current offset keeps the receipts",
             program(
                     Topology.SINGLE,
@@ -84,11 +72,12 @@ final class Regressions {
     private static Map<String, Program> programs() {
         Map<String, Program> all = new TreeMap<>(ALL);
         all.putAll(PositionPrograms.ALL);
+        all.putAll(FoundPrograms.ALL);
         all.putAll(OwedPrograms.all());
         return all;
     }
 
-    private static Program program(Topology topology, Step... steps) {
+    static Program program(Topology topology, Step... steps) {
         return new Program(
                 topology,
                 Program.SMALL_FILES,
@@ -101,7 +90,7 @@ final class Regressions {
         return programs().entrySet().stream()
                 .filter(entry -> List.of(topologies).contains(entry.getValue().topology()))
                 .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
-                    Run run = Run.of(entry.getValue(), directory, Patience.LONG);
+                    Run run = Run.of(entry.getValue(), directory, Run.PATIENCE);
                     assertThat(run.disagreement()).as("%s", run.report()).isNull();
                 }));
     }

@@ -1,6 +1,7 @@
 package io.pharos.app.generated;
 
 import io.pharos.app.generated.cluster.Cluster;
+import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.model.Disagreement;
 import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Rule;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
  * @param disagreement null if the product has kept every promise
  */
 record Run(History history, List<Integer> taken, List<String> transcript, Disagreement disagreement) {
+    /** How long a view may be late. */
+    static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", Patience.LONG.toSeconds()));
+
     /** Enough for a view that is expected to be wrong. If it was only late, the run ends early and nothing fails. */
     static final Duration SHORT_PATIENCE = Duration.ofMillis(300);
 

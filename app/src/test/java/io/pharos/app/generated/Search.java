@@ -2,7 +2,6 @@ package io.pharos.app.generated;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.base.Clock;
 import io.pharos.suite.internal.Soak;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
 
 /** Runs the programs of a topology: fixed seeds, fresh ones for a time, or the one that a failure has printed. */
 final class Search {
-    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", Patience.LONG.toSeconds()));
     private static final Duration SHRINK_TIME = Duration.ofSeconds(Long.getLong("shrink", 300));
     private static final double SOAK_MINUTES = Double.parseDouble(System.getProperty("minutes", "2"));
 
@@ -90,7 +88,8 @@ final class Search {
         }
         String keep = System.getProperty("keep");
         long cpuBefore = cpuNanos();
-        Run run = Run.of(keep == null ? program : program.keeping(parse(keep)), directory, PATIENCE, failures.keySet());
+        Run run = Run.of(
+                keep == null ? program : program.keeping(parse(keep)), directory, Run.PATIENCE, failures.keySet());
         cpuNanos += cpuNanos() - cpuBefore;
         programs++;
         steps += run.transcript().size();

@@ -226,7 +226,7 @@ final class StepKinds {
                         .only(Topology.TWO_GROUPS),
                 kind(ResizeTopic.class, 3, dice -> new ResizeTopic(dice.topic(), dice.between(1, 4)))
                         .of(TOPIC_CHANGES)
-                        .needs(Reading.class)
+                        .needs(Reading.class, StopConsumer.class)
                         .showsIn(Sending.class, Reading.class),
                 kind(SetDedupWindow.class, 2, dice -> new SetDedupWindow(dice.topic(), dice.oneOf(0, 3, 10)))
                         .of(DEDUPLICATION),
@@ -334,7 +334,7 @@ final class StepKinds {
                         .of(LOSSES)
                         .needs(Reading.class)
                         .showsIn(Sending.class, Reading.class, Reading.class)
-                        .only(Topology.SINGLE, Topology.TWO_REGIONS));
+                        .only(Topology.SINGLE, Topology.ELECTED, Topology.TWO_REGIONS));
     }
 
     private static List<StepKind> views() {

@@ -50,10 +50,6 @@ public final class Clients implements AutoCloseable {
         grpc = new GrpcClient(cluster, this::route);
     }
 
-    public Kind kind() {
-        return kind;
-    }
-
     public void use(Kind next) {
         kind = next;
     }
@@ -80,6 +76,12 @@ public final class Clients implements AutoCloseable {
             javaRoutes = now;
         }
         return java;
+    }
+
+    /** A further client, which stays connected until the caller closes it. */
+    public JavaClient newJava() {
+        model.topics().forEach(topic -> awaitRoute(topic.name()));
+        return new JavaClient(cluster, this::route);
     }
 
     private void awaitRoute(String topic) {

@@ -19,12 +19,14 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.message.SendReceipt;
+import io.pharos.client.producer.TransactionChecker;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.ResponseCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -107,6 +109,16 @@ public final class JavaClient implements Producer, AutoCloseable {
             Rule.REQUEST.check(failure.code() == refusal, failure::getMessage);
             return false;
         }
+    }
+
+    /** Starts a producer of the raw producer's group that gives one answer to all checks of these topics. */
+    public void answerChecks(boolean commit, Collection<String> topics) {
+        TransactionChecker.Outcome outcome =
+                commit ? TransactionChecker.Outcome.COMMIT : TransactionChecker.Outcome.ROLLBACK;
+        producer = client().producer()
+                .group(RawProducer.GROUP)
+                .transactionChecker(message -> outcome, topics.toArray(String[]::new))
+                .start();
     }
 
     private ConsumerBuilder consumer(String group, String topic, boolean fromLatest) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** The requests of a producer. */
 public record RawProducer(Wire wire) implements Producer {
-    private static final String GROUP = "producers";
+    static final String GROUP = "producers";
 
     @Override
     public Send.Receipt send(Send send, long now) {

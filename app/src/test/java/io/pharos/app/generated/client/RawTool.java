@@ -5,6 +5,7 @@ import io.pharos.app.generated.model.QueueRef;
 import io.pharos.protocol.broker.CleanUp;
 import io.pharos.protocol.broker.CloneGroupOffset;
 import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.GetProducerConnectionList;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.Subscription;
@@ -58,6 +59,13 @@ public record RawTool(Wire wire) {
             }
             offset = answer.nextOffset();
         }
+    }
+
+    /** Whether a producer that could answer transaction checks is connected. */
+    public boolean hasProducer(String broker) {
+        return wire.call(broker, new GetProducerConnectionList(RawProducer.GROUP), ResponseCode.SYSTEM_ERROR)
+                        .code()
+                == ResponseCode.SUCCESS;
     }
 
     /** The offset of a queue's oldest message. */

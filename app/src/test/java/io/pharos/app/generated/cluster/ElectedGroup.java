@@ -11,7 +11,8 @@ final class ElectedGroup extends Cluster {
         super(servers);
         controller = servers.startController();
         for (int replica = 0; replica < 2; replica++) {
-            Node node = servers.addNode("brokerName=a enableControllerMode=true controllerAddr=" + controller);
+            Node node = servers.addNode(
+                    "brokerName=a enableControllerMode=true minInSyncReplicas=1 controllerAddr=" + controller);
             node.start();
             Patience.until(
                     "the replica has an id",
@@ -31,20 +32,48 @@ final class ElectedGroup extends Cluster {
         return servers.nodes().stream().map(Node::address).toList();
     }
 
-    @Override
-    public void moveMaster() {
-        Node slave = servers.nodes().stream()
+    private Node slave() {
+        return servers.nodes().stream()
                 .filter(node -> !node.isMaster())
                 .findFirst()
                 .orElseThrow();
-        Node master = master("a");
-        long replica = Long.parseLong(info(slave, "pharosReplicaId"));
-        // Even a single controller steps down after a pause, and then refuses.
+    }
+
+    /** Even a single controller steps down after a pause, and then refuses. */
+    private void elect(Node node, boolean force) {
         Patience.until(
                 "the controller elects the slave",
-                () -> slave.isMaster()
-                        || new ControllerAdmin(admin()).elect(List.of(controller), "a", replica, false) != null);
-        Patience.until("the roles have changed", () -> slave.isMaster() && !master.isMaster());
+                () -> node.isMaster()
+                        || new ControllerAdmin(admin())
+                                        .elect(
+                                                List.of(controller),
+                                                "a",
+                                                Long.parseLong(info(node, "pharosReplicaId")),
+                                                force)
+                                != null);
+        Patience.until("the slave is the master", node::isMaster);
+    }
+
+    @Override
+    public void moveMaster() {
+        Node master = master("a");
+        elect(slave(), false);
+        Patience.until("the old master is a slave", () -> !master.isMaster());
         awaitServing("a");
+    }
+
+    /** The slave stops, the master fails, the operator forces the election of the slave, and the old master returns. */
+    @Override
+    public void losing(String broker, Runnable action) {
+        Node master = master(broker);
+        Node slave = slave();
+        awaitReplicated();
+        slave.stop();
+        action.run();
+        master.stop();
+        slave.start();
+        elect(slave, true);
+        master.start();
+        awaitServing(broker);
     }
 }

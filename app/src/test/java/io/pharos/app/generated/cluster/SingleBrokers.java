@@ -47,10 +47,6 @@ final class SingleBrokers extends Cluster {
     @Override
     public void losing(String broker, Runnable action) {
         Node node = master(broker);
-        if (has(Settings.TIER)) {
-            // An upload flushes the log, so none may be due during the action.
-            upload(broker);
-        }
         node.takeImage();
         action.run();
         node.revertToImage();

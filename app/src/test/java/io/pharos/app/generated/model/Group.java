@@ -28,6 +28,9 @@ public final class Group {
     /** All that its pull consumers have received. */
     private final Set<Message> everPulled = new HashSet<>();
 
+    /** A send-back may count these retries too, so the model leaves out such messages. */
+    private final Set<Message> retriedByPop = new HashSet<>();
+
     private int maxRetries;
     private boolean pops;
 
@@ -136,7 +139,9 @@ public final class Group {
 
     void pulled(Queue queue, List<Delivery> deliveries) {
         Optional.ofNullable(position(queue)).ifPresent(Position::followReset);
-        deliveries.forEach(delivery -> received.add(0, new Received(delivery, queue)));
+        deliveries.stream()
+                .filter(delivery -> !retriedByPop.contains(delivery.message()))
+                .forEach(delivery -> received.add(0, new Received(delivery, queue)));
         deliveries.forEach(delivery -> everPulled.add(delivery.message()));
     }
 
@@ -221,6 +226,9 @@ public final class Group {
                 .filter(each -> each.ref().equals(delivery.queue()))
                 .findFirst()
                 .orElseThrow(() -> Rule.POP.broken(delivery + " is from " + delivery.queue()));
+        if (delivery.retries() > 0) {
+            retriedByPop.add(delivery.message());
+        }
         receipts.add(0, positionOrFirst(queue, now).popped(delivery, maxRetries, visibleAt, now));
     }
 

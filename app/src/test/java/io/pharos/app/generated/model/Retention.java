@@ -28,11 +28,10 @@ public record Retention(Model model) {
         return Model.minutes(60L * model.topic(queue.ref().topic()).settings().retentionHours());
     }
 
-    /** Checks and adopts a queue's first offset. {@code isChecked} is whether time has passed, so that the broker has checked it. */
-    public void observed(Queue queue, long first, boolean isChecked) {
-        long min = isChecked
-                ? expiredAt(queue, model.now() - retentionMillis(queue) / CHECKS_PER_RETENTION)
-                : queue.first();
+    /** Checks and adopts a queue's first offset. The broker has checked it if a whole period has just passed. */
+    public void observed(Queue queue, long first, int passedMinutes) {
+        long period = retentionMillis(queue) / CHECKS_PER_RETENTION;
+        long min = Model.minutes(passedMinutes) >= period ? expiredAt(queue, model.now() - period) : queue.first();
         long max = mayExpireBefore(queue);
         Rule.RETENTION.check(
                 first >= min && first <= max,

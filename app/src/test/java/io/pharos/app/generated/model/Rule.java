@@ -35,6 +35,7 @@ public enum Rule {
     TIER("The second tier has every object that was uploaded.", "cluster/tiered-storage.md"),
     RIGHTS("The most specific entry of an enabled user decides, at once.", "security/users.md"),
     QUOTA("A quota is kept, and rejects no request within it.", "security/quotas.md"),
+    DRAIN("A drain waits for unconsumed and waiting messages.", "operations/drain.md"),
     HEALTH("The doctor finds nothing in a healthy cluster.", "start/cli.md");
 
     private final String promise;

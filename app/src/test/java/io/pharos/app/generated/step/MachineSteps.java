@@ -2,6 +2,7 @@ package io.pharos.app.generated.step;
 
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.app.generated.cluster.Settings;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Queue;
@@ -110,7 +111,7 @@ public final class MachineSteps {
     }
 
     /**
-     * A power failure or the promotion of a standby loses messages that a running consumer has read.
+     * A power failure, a forced election or the promotion of a standby loses messages that a running consumer has read.
      *
      * @param uncommitted the group gets no offset in the queue if it has none
      */
@@ -128,6 +129,7 @@ public final class MachineSteps {
         @Override
         public boolean isPossible(World world) {
             return world.hasGroup(group)
+                    && world.cluster.brokers().size() == 1
                     && world.isRouted(queue)
                     && world.model.topic(queue.topic()).settings().dedupMinutes() == 0
                     && !(world.cluster.hasStandby()
@@ -142,12 +144,22 @@ public final class MachineSteps {
             if (!uncommitted || reader.position(target) != null) {
                 FinalSteps.pullAll(world, reader, target);
             }
+            lose(world, () -> FinalSteps.pullToEnd(world, reader, target));
+        }
+
+        /** Sends the messages, lets a consumer read them, and loses them. */
+        void lose(World world, Runnable reading) {
             world.settle();
+            if (world.cluster.has(Settings.TIER)) {
+                // An upload flushes the log, so none may be due before the disaster.
+                world.cluster.upload(queue.broker());
+            }
+            Queue target = world.model.queue(queue);
             long end = target.end();
             world.cluster.losing(queue.broker(), () -> {
                 new ProducerSteps.SendSingly(queue, count).run(world);
                 world.settle();
-                FinalSteps.pullToEnd(world, reader, target);
+                reading.run();
             });
             world.model.lose(target, end);
             world.reconnect();

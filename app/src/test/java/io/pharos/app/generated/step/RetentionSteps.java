@@ -30,7 +30,7 @@ public final class RetentionSteps {
     private RetentionSteps() {}
 
     /** Lets the masters expire what is due, and adopts how far they have gone. */
-    static void followExpiry(World world, boolean hasTimePassed) {
+    static void followExpiry(World world, int passedMinutes) {
         Retention retention = new Retention(world.model);
         List<Queue> queues = world.model.topics().stream()
                 .flatMap(topic -> topic.queues().stream())
@@ -39,7 +39,7 @@ public final class RetentionSteps {
                 .toList();
         if (!queues.isEmpty()) {
             world.cluster.expire();
-            queues.forEach(queue -> retention.observed(queue, world.tool().firstOffset(queue.ref()), hasTimePassed));
+            queues.forEach(queue -> retention.observed(queue, world.tool().firstOffset(queue.ref()), passedMinutes));
         }
     }
 
@@ -98,7 +98,7 @@ public final class RetentionSteps {
                 }
                 holdJumps(world, "0");
             }
-            followExpiry(world, true);
+            followExpiry(world, minutes);
         }
 
         private static void holdJumps(World world, String seconds) {

@@ -1,9 +1,13 @@
 package io.pharos.app.generated.step;
 
+import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
+import io.pharos.admin.internal.drain.Blocker;
+import io.pharos.admin.internal.drain.Drain;
+import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.message.MessageFinder;
@@ -11,6 +15,7 @@ import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.message.TransactionAdmin;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.generated.client.Messages;
+import io.pharos.app.generated.cluster.Settings;
 import io.pharos.app.generated.model.Deferred;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Group;
@@ -31,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What operators look at. A view changes nothing, and must equal the model. */
@@ -215,7 +221,10 @@ public final class ViewSteps {
                     .toList();
             List<Message> visible =
                     world.model.group(group).visible(List.of(world.model.queue(queue)), world.model.now());
-            int shown = all.size() < PopMessage.MAX_MESSAGES ? visible.size() : Math.min(seen.size(), visible.size());
+            // A read ends where the second tier does.
+            boolean isWhole =
+                    all.isEmpty() || (all.size() < PopMessage.MAX_MESSAGES && !world.cluster.has(Settings.TIER));
+            int shown = isWhole ? visible.size() : Math.min(seen.size(), visible.size());
             Rule.PEEK.expect("the peek", seen, visible.subList(0, shown));
         }
     }
@@ -316,6 +325,47 @@ public final class ViewSteps {
                             .filter(finding -> !finding.problem().contains("exceeds tieredLocalBytes"))
                             .toList();
             Rule.HEALTH.expect("the findings", findings, List.of());
+        }
+    }
+
+    /** {@code pharos drain status}: a drain would wait for all that is still owed on a broker group. */
+    public record InspectDrain(String broker) implements View {
+        @Override
+        public String sentence() {
+            return "Show what a drain of " + broker + " would wait for";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.areAllUp() && world.isUp(broker);
+        }
+
+        @Override
+        public void check(World world) {
+            DrainOptions options = new DrainOptions(false, true, Set.of(), Set.of(), DrainOptions.DEFAULT_QUIET_PERIOD);
+            Set<Blocker.Kind> kinds = new Drain(new Discovery(world.admin()).broker(broker), options)
+                    .inspect().blockers().stream().map(Blocker::kind).collect(Collectors.toSet());
+            Set<Send.Timing> waiting = world.model.deferred().pending().stream()
+                    .map(Deferred::send)
+                    .filter(send -> send.queue().broker().equals(broker))
+                    .map(Send::timing)
+                    .collect(Collectors.toSet());
+            boolean hasLag = world.model.topics().stream()
+                    .flatMap(topic -> topic.queuesOn(broker).stream())
+                    .anyMatch(queue -> world.model.groups().stream()
+                            .anyMatch(group -> group.position(queue) != null && group.lag(queue) > 0));
+            Rule.DRAIN.check(!hasLag || kinds.contains(Blocker.Kind.LAG), () -> "it omits a group's lag: " + kinds);
+            Rule.DRAIN.check(
+                    !waiting.contains(Send.Timing.DELAYED) || kinds.contains(Blocker.Kind.DELAYED),
+                    () -> "it omits delayed messages: " + kinds);
+            Rule.DRAIN.expect(
+                    "whether it waits for timers",
+                    kinds.contains(Blocker.Kind.TIMER),
+                    waiting.contains(Send.Timing.TIMED));
+            Rule.DRAIN.expect(
+                    "whether it waits for transactions",
+                    kinds.contains(Blocker.Kind.TRANSACTION),
+                    waiting.contains(Send.Timing.HALF));
         }
     }
 }

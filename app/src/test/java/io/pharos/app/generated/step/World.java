@@ -59,7 +59,7 @@ public final class World implements AutoCloseable {
         model.advance(STEP_MILLIS);
         step.run(this);
         settle();
-        RetentionSteps.followExpiry(this, step instanceof MachineSteps.Advance);
+        RetentionSteps.followExpiry(this, step instanceof MachineSteps.Advance advance ? advance.minutes() : 0);
     }
 
     /** Returns what the steps have observed since the last call. */

@@ -1,0 +1,98 @@
+package io.pharos.app.generated;
+
+import io.pharos.app.generated.client.Clients;
+import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Topic;
+import io.pharos.app.generated.step.ClientSteps.UseClient;
+import io.pharos.app.generated.step.GroupSteps.Reset;
+import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
+import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.MachineSteps.Advance;
+import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.MessageSteps.Trace;
+import io.pharos.app.generated.step.PopSteps.Pop;
+import io.pharos.app.generated.step.ProducerSteps.Recall;
+import io.pharos.app.generated.step.ProducerSteps.SendSingly;
+import io.pharos.app.generated.step.ProducerSteps.SendTimed;
+import io.pharos.app.generated.step.PullSteps.Pull;
+import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
+import io.pharos.app.generated.step.RetentionSteps.SetRetention;
+import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps.CreateTopic;
+import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
+import io.pharos.app.generated.step.ViewSteps.QueryOffset;
+import java.util.Map;
+
+/** Programs that searches have found and shrunk, and whose faults are fixed. */
+final class FoundPrograms {
+    private static final String TOPIC = "orders";
+    private static final String GROUP = "billing";
+    private static final QueueRef QUEUE = new QueueRef(TOPIC, "a", 1);
+    private static final Step SEND = new SendSingly(QUEUE, 3);
+    private static final Step PULL = new Pull(GROUP, 1, QUEUE, 32, true);
+    private static final Step POP = new Pop(GROUP, QUEUE, false, 32, false);
+    private static final Step POP_ONE = new Pop(GROUP, QUEUE, false, 1, true);
+
+    static final Map<String, Program> ALL = Map.ofEntries(
+            single(
+                    "a late recall over gRPC is no server error",
+                    new UseClient(Clients.Kind.GRPC),
+                    new SendTimed(QUEUE, 1),
+                    new Advance(2),
+                    new Recall(0)),
+            single(
+                    "a group that has popped before it pulled skips nothing after a power failure",
+                    POP,
+                    new LoseMessages(GROUP, QUEUE, 3),
+                    SEND),
+            single(
+                    "a reset does not hide that a topic is new",
+                    SEND,
+                    PULL,
+                    new Reset(GROUP, TOPIC, Reset.Target.EARLIEST),
+                    new DeleteTopic(TOPIC),
+                    new CreateTopic(TOPIC, new Topic.Settings(2, false, 0)),
+                    SEND),
+            single(
+                    "messages that a reset skips become no dead letters",
+                    new SetMaxRetries(GROUP, 0),
+                    SEND,
+                    POP,
+                    new Reset(GROUP, TOPIC, Reset.Target.LATEST),
+                    SEND,
+                    new Pull(GROUP, 1, QUEUE, 1, false),
+                    POP_ONE),
+            single(
+                    "a commit moves a group back behind its last pop",
+                    SEND,
+                    POP_ONE,
+                    PULL,
+                    new SetOffset(GROUP, QUEUE, 0),
+                    POP),
+            single(
+                    "a trace does not find an expired message by its timer",
+                    new SetRetention(TOPIC, 1),
+                    new SendTimed(QUEUE, 1),
+                    new Advance(2),
+                    new PassLongTime(65, false),
+                    new Trace(TOPIC, 0)),
+            single(
+                    "receipts of expired messages do not hold the offset",
+                    new SetRetention(TOPIC, 1),
+                    SEND,
+                    POP,
+                    new PassLongTime(65, false),
+                    new DescribeGroup(GROUP),
+                    SEND,
+                    POP_ONE,
+                    new QueryOffset(GROUP, QUEUE),
+                    new DescribeGroup(GROUP)));
+
+    private FoundPrograms() {}
+
+    private static Map.Entry<String, Program> single(String name, Step... steps) {
+        return Map.entry(name, Regressions.program(Topology.SINGLE, steps));
+    }
+}
