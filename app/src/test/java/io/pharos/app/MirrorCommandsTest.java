@@ -17,6 +17,7 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.TransactionChecker;
+import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.Subscription;
@@ -233,6 +234,7 @@ class MirrorCommandsTest {
         assertPullResumesAt("createdInTheLostTail", 3, 20);
         BrokerClient master = rig.master(rig.west);
         master.call(new QueryConsumerOffset("starting", "orders", 0, null), ResponseCode.QUERY_NOT_FOUND);
+        master.call(new GetMaxOffset("orders", 0, true));
         for (PullMessage served :
                 List.of(pullAt("uncommitted", 3), pullAt("starting", 7), pullAt("TOOLS_CONSUMER", 7))) {
             assertThat(master.call(served).code()).isEqualTo(ResponseCode.SUCCESS);

@@ -144,7 +144,7 @@ class DeferredFailoverTest {
     }
 
     @Test
-    void retryIsDeliveredAlthoughItsTopicWasCreatedWhileTheMasterLackedSlaves() throws Exception {
+    void retryIsDeliveredAlthoughItsGroupJoinedWhileTheMasterLackedSlaves() throws Exception {
         Broker first = group.start(1);
         group.awaitId(first, 1);
         Broker second = group.start(2);
@@ -153,7 +153,7 @@ class DeferredFailoverTest {
         await().until(() -> !group.problem(first).isEmpty());
         Membership member = GroupFixture.member("g", Subscription.toTags("T", "*", 1));
         ok(first, HeartBeat.of(new HeartBeatBody("c", new TreeSet<>(), new TreeMap<>(Map.of("g", member)), 0, false)));
-        await().until(() -> first.core().topic("%RETRY%g") != null);
+        assertThat(first.core().topic("%RETRY%g")).as("no record can create it").isNull();
         Broker returned = group.start(2);
         group.sendUntilStored(first, "slaves are back");
         long offset = Records.of(group.rig.ask(first, BrokerRig.pull("T", 0, 0)).body())

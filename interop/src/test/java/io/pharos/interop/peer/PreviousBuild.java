@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** An earlier release. It is built from the git history once, and its jars stay in {@code ~/.cache/pharos-releases}. */
 public enum PreviousBuild {
-    LAST_RELEASE("8c6aa135"),
+    LAST_RELEASE("b8f7978c"),
     WITHOUT_FEATURE_LEVELS("e28083e");
 
     private static final String MAVEN = "mvn -B -ntp -Punchecked -Dmaven.test.skip -pl app -am package";

@@ -74,7 +74,7 @@ class ClusterRestartTest {
                     lab, String.join(";", nameServers.subList(0, MACHINES)), String.join(";", grpc.get("broker-a")));
             restart(load, "ours and Apache's");
             assertThat(restarted).containsExactlyInAnyOrderElementsOf(servers.keySet());
-            // The last release moves a message group to another broker while the group's own has no master.
+            // The order of message groups is checked once all brokers run this build.
             load.checkGrpcOrderFromNow();
             for (int old = 0; old < REPLACED; old++) {
                 replace(old, load);

@@ -3,19 +3,24 @@ package io.pharos.interop.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.base.FileOps;
+import io.pharos.base.GenerationalFile;
 import io.pharos.interop.replica.Cluster.Machine;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A part of a replica's state that must be equal on all replicas of an idle group. */
@@ -23,6 +28,7 @@ enum ReplicaState {
     TOPICS,
     GROUPS,
     OFFSETS,
+    GENERATIONS,
     SETTINGS,
     QUOTAS,
     RETENTION,
@@ -39,6 +45,7 @@ enum ReplicaState {
             case TOPICS -> broker.topics();
             case GROUPS -> broker.groups();
             case OFFSETS -> broker.offsets().entries();
+            case GENERATIONS -> generations(store);
             case USERS -> UserLoad.read(broker);
             case QUOTAS -> QuotaLoad.read(broker);
             case RETENTION -> RetentionLoad.read(broker);
@@ -57,6 +64,20 @@ enum ReplicaState {
             // A slave relays pop requests, so only its snapshot shows its own state.
             case POP -> PopSnapshot.read(store);
         };
+    }
+
+    /** The generation that the last break of the log has started, and each topic's last deletion, from the snapshot. */
+    private static Map<String, String> generations(Path store) throws IOException {
+        byte[] snapshot = GenerationalFile.sealed(store.resolve("config/state/offsets"), 2, FileOps.system())
+                .load()
+                .content()
+                .orElseThrow();
+        Map<String, String> generations = new TreeMap<>();
+        Pattern.compile("break (\\w+) \\w+ \\d+ \\d+( .+)?")
+                .matcher(new String(snapshot, StandardCharsets.ISO_8859_1))
+                .results()
+                .forEach(line -> generations.put(Objects.requireNonNullElse(line.group(2), "the log"), line.group(1)));
+        return generations;
     }
 
     void assertEqual(Cluster cluster) throws IOException {

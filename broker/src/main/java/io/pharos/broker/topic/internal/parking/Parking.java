@@ -70,7 +70,7 @@ public record Parking(MessageStore store, Topics topics) {
         return config != null ? Math.max(1, config.writeQueues()) : topic.startsWith(Names.RETRY) ? 1 : 0;
     }
 
-    /** A broker that cannot write its log creates a consumer's retry topic for itself alone, so the next master may lack it. */
+    /** A retry topic may be missing: a heartbeat creates it only at a master that can write its log. */
     private @Nullable TopicConfig destination(String topic) {
         try {
             return topic.startsWith(Names.RETRY) ? topics.createForRetry(topic, 1) : topics.find(topic);
