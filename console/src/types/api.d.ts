@@ -26,6 +26,7 @@ declare namespace Api {
         writesStopped: boolean | null;
         fences: Fence[];
         replicas: Replica[];
+        sendProblem: string | null;
     };
     type NameServer = { address: string; brokers: number | null };
     type Cluster = Report<{ cluster: { nameServers: NameServer[]; brokers: Broker[] } }>;

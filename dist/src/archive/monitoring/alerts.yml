@@ -42,6 +42,22 @@ groups:
           summary: "No broker of {{ $labels.node_id }} responds, so its messages are unavailable."
           runbook: docs/operations/monitoring.md#pharosgroupdown
 
+      - alert: PharosGroupMissing
+        expr: min by (job, namespace, release, cluster, broker) (pharos_missing_broker_groups) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.broker }} is in the roster but not registered, so administrative changes fail."
+          runbook: docs/operations/monitoring.md#pharosgroupmissing
+
+      - alert: PharosDuplicateBroker
+        expr: max by (job, namespace, release, broker, addresses) (pharos_duplicate_brokers) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The brokers at {{ $labels.addresses }} are both {{ $labels.broker }}."
+          runbook: docs/operations/monitoring.md#pharosduplicatebroker
+
       - alert: PharosTooFewReplicas
         expr: |
           count by (job, namespace, release, cluster, node_id) (

@@ -438,3 +438,24 @@ tests:
             exp_annotations:
               summary: A fence has stopped writes for an hour.
               runbook: docs/operations/monitoring.md#pharoswritesfenced
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_missing_broker_groups{job="pharos",instance="a",cluster="c",broker="b"}', values: _x20 1x20}
+      - {series: 'pharos_duplicate_brokers{job="pharos",instance="a",broker="d",addresses="x:1 y:1"}', values: _x20 1x20}
+    alert_rule_test:
+      - {alertname: PharosGroupMissing, eval_time: 25m}
+      - alertname: PharosGroupMissing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, cluster: c, broker: b}
+            exp_annotations:
+              summary: b is in the roster but not registered, so administrative changes fail.
+              runbook: docs/operations/monitoring.md#pharosgroupmissing
+      - {alertname: PharosDuplicateBroker, eval_time: 20m}
+      - alertname: PharosDuplicateBroker
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, broker: d, addresses: "x:1 y:1"}
+            exp_annotations:
+              summary: The brokers at x:1 y:1 are both d.
+              runbook: docs/operations/monitoring.md#pharosduplicatebroker

@@ -77,7 +77,7 @@ public final class AdminBuilder {
     public PharosAdmin connect() {
         AdminClient client = Session.translate(
                 () -> new AdminClient(new AdminConfig(nameServers, requestTimeout, tls, credential), Clock.system()));
-        return new PharosAdmin(
-                new Session(client, new Scope(cluster, List.of()), Set.copyOf(retiredBrokers), requestTimeout));
+        client.leaveOut(retiredBrokers);
+        return new PharosAdmin(new Session(client, new Scope(cluster, List.of()), requestTimeout));
     }
 }

@@ -1,6 +1,6 @@
 package io.pharos.admin;
 
-import io.pharos.admin.internal.cluster.DeadGroup;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -8,23 +8,19 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the operations of a {@link PharosAdmin}, and turns each result that lacks a broker into an {@link AdminFailure}. */
-record Session(AdminClient client, Scope scope, Set<String> retiredBrokers, Duration requestTimeout) {
+record Session(AdminClient client, Scope scope, Duration requestTimeout) {
     /** Runs an operation, unless it would miss a broker group that is down. */
     <T> T run(Supplier<T> operation) {
         return translate(() -> {
-            requireSuccess(DeadGroup.missedBy(client, scope).stream()
-                    .filter(dead -> !retiredBrokers.contains(dead.name()))
-                    .map(dead -> new Outcome(
-                            dead.name(),
-                            false,
-                            dead.problem() + "; start it, or name it in retiredBroker if it is gone for good")));
+            requireSuccess(Roster.read(client).failures(scope).stream()
+                    .map(missed ->
+                            new Outcome(missed.target(), false, missed.detail() + ", or name it in retiredBroker")));
             return operation.get();
         });
     }

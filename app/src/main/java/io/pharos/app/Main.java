@@ -14,8 +14,10 @@ import io.pharos.app.internal.cluster.ElectCommand;
 import io.pharos.app.internal.cluster.FenceCommand;
 import io.pharos.app.internal.cluster.KvCommand;
 import io.pharos.app.internal.cluster.ReplicaCommand;
+import io.pharos.app.internal.drain.AddBrokerCommand;
 import io.pharos.app.internal.drain.CopyMetadataCommand;
 import io.pharos.app.internal.drain.DrainCommand;
+import io.pharos.app.internal.drain.RemoveBrokerCommand;
 import io.pharos.app.internal.drain.UndrainCommand;
 import io.pharos.app.internal.group.GroupCommand;
 import io.pharos.app.internal.message.DlqCommand;
@@ -138,6 +140,8 @@ public final class Main {
         commands.put(
                 "broker",
                 () -> new CommandLine(new BrokerCommand(exit))
+                        .addSubcommand(new AddBrokerCommand())
+                        .addSubcommand(new RemoveBrokerCommand())
                         .addSubcommand(new CopyMetadataCommand())
                         .addSubcommand(new ElectCommand()));
         commands.put("console", ConsoleCommand::new);

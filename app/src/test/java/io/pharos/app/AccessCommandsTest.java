@@ -377,7 +377,7 @@ class AccessCommandsTest {
 
         assertThat(cluster.run("user delete shop --yes" + as("admin"))).satisfies(result -> {
             assertThat(result.code()).isEqualTo(1);
-            assertThat(result.out() + result.err()).contains("deleted", "not changed, because it is down");
+            assertThat(result.out() + result.err()).contains("deleted", "has no registered replica");
         });
     }
 

@@ -68,7 +68,7 @@ class AdminCommandsTest {
         send(a, "life", "one");
         cluster.ok("topic update life --permission r");
         assertThat(cluster.ok("topic describe life"))
-                .contains("broker-a 2 2 r yes 1", "broker-b 2 2 r no 0", "broker-a 0 0 1");
+                .contains("broker-a 2 2 r yes 1", "broker-b 2 2 r yes 0", "broker-a 0 0 1");
         assertThat(cluster.ok("topic update life --no-ordered")).doesNotContain("ordered");
         assertThat(cluster.ok("topic list"))
                 .contains("life 4 4 r broker-a,broker-b")

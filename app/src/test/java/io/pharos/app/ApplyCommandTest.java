@@ -85,9 +85,9 @@ class ApplyCommandTest {
     }
 
     @Test
-    void groupThatIsDownIsNamedUnlessItWasFenced() throws Exception {
+    void groupThatIsDownIsNamedUnlessItWasDrained() throws Exception {
         cluster.startBroker("retired");
-        cluster.ok("fence set retired -y");
+        cluster.ok("drain retired -y");
         cluster.stopBroker("retired");
         cluster.stopBroker("broker-b");
 

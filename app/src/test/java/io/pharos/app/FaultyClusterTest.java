@@ -78,7 +78,7 @@ class FaultyClusterTest {
                 "config get brokerName",
                 "message trace orders --key k",
                 "topic delete orders -y")) {
-            assertThat(cluster.run(command).err()).as(command).containsOnlyOnce("this command misses broker-b");
+            assertThat(cluster.fails(command)).as(command).contains("broker-b has no registered replica");
         }
         assertThat(cluster.run("topic create orders -b broker-a").err()).isEmpty();
         assertThat(cluster.fails("export")).contains("broker-b has no registered replica");

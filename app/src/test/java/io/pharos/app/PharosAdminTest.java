@@ -146,7 +146,7 @@ class PharosAdminTest {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertFails(
                         INCOMPLETE,
-                        "b: has no registered replica",
+                        "b has no registered replica",
                         () -> admin.groups().describe("billing")));
         assertFails(INCOMPLETE, "retiredBroker", () -> admin.topics().create("orders", 1));
 
@@ -166,7 +166,7 @@ class PharosAdminTest {
     }
 
     @Test
-    void oneNameServerIsEnoughExceptForADeletion() throws Exception {
+    void oneNameServerIsEnough() throws Exception {
         cluster.startBroker("a");
         cluster.nameServer(0).close();
 
@@ -174,8 +174,8 @@ class PharosAdminTest {
         admin.groups().create("billing", 3, Map.of());
 
         assertThat(admin.groups().describe("billing").lag()).hasValue(0);
-        assertFails(INCOMPLETE, "name server", () -> admin.topics().delete("orders"));
-        assertThat(admin.topics().list()).containsExactly("orders");
+        admin.topics().delete("orders");
+        assertThat(admin.topics().list()).isEmpty();
     }
 
     @Test

@@ -204,8 +204,8 @@ class RestartTest {
 
         rig.awaitOutput("doctor", "[group_down] lost", address(2) + " is not running");
         rig.awaitOutput("restart --dry-run", "restart: lost would not be restarted");
-        rig.awaitOutput("cluster", "this command misses lost");
-        rig.awaitOutput("dlq list", "this command misses lost");
+        rig.awaitOutput("cluster", "lost has no registered replica");
+        rig.awaitOutput("dlq list", "lost has no registered replica");
     }
 
     @Test
@@ -215,13 +215,12 @@ class RestartTest {
         rig.start(2, "brokerName=lost");
         rig.awaitOutput("cluster", address(1), address(2));
         rig.stop(2);
-        // Now only the controller remembers the group.
         rig.stopNameServers();
         rig.startNameServers();
 
         rig.awaitOutput("doctor", "[group_down] lost", address(2) + " is not running", "replica remove lost --all");
         rig.awaitOutput("restart --dry-run", "lost would not be restarted", "nothing was restarted");
-        rig.awaitOutput("user list", "this command misses lost");
+        rig.awaitOutput("user list", "lost has no registered replica");
         rig.stop(1);
         rig.awaitOutput("doctor", "[group_down] b:", "[group_down] lost");
 

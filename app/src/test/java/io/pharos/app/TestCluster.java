@@ -88,7 +88,12 @@ final class TestCluster implements AutoCloseable {
         return startExtendedBroker(name, null, settings);
     }
 
-    BrokerClient startExtendedBroker(String name, @Nullable Feature extra, String... settings) throws Exception {
+    /** As {@link #startBroker}, without waiting for its registration. */
+    void launchBroker(String name, String... settings) throws Exception {
+        launch(name, null, settings);
+    }
+
+    private Map<String, String> launch(String name, @Nullable Feature extra, String... settings) throws Exception {
         Map<String, String> flags = new HashMap<>(Map.of(
                 "bindAddress",
                 "127.0.0.1",
@@ -121,6 +126,11 @@ final class TestCluster implements AutoCloseable {
         Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(pair -> flags.put(pair[0], pair[1]));
         BrokerConfig config = BrokerConfig.reader().flags(flags).build();
         brokers.put(name, extra == null ? Broker.start(config, Clock.system()) : ExtendedBroker.start(config, extra));
+        return flags;
+    }
+
+    BrokerClient startExtendedBroker(String name, @Nullable Feature extra, String... settings) throws Exception {
+        Map<String, String> flags = launch(name, extra, settings);
         String group = requireNonNull(flags.get("brokerName"));
         for (String address : requireNonNull(flags.get("namesrvAddr")).split(";", -1)) {
             await().until(() -> admin.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode)

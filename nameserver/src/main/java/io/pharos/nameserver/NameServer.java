@@ -15,6 +15,7 @@ import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.handler.NameServerRequestTable;
 import io.pharos.nameserver.handler.NameServerRequestTable.Subjects;
 import io.pharos.nameserver.internal.Health;
+import io.pharos.nameserver.internal.Internals;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.MinBrokerIdChange;
 import io.pharos.nameserver.route.RouteEffects;
@@ -79,6 +80,7 @@ public final class NameServer implements AutoCloseable {
     private final KvStore kv;
     private final OrderTopicFilter orderTopics = new OrderTopicFilter();
     private final Fellows peers;
+    private final RosterSetup roster;
     private final Routes routes;
     private final RouteWatch watch;
     private final WarmCopy snapshot;
@@ -119,6 +121,7 @@ public final class NameServer implements AutoCloseable {
         NameServerAccess access = NameServerAccess.of(config, metrics, clock, fenceLoop);
         OperatorCheck operators = access.operatorCheck(config, client, routes);
         peers = PeerSetup.of(config, client, access.peerCredential(), fences, routes, clock, fenceLoop);
+        roster = RosterSetup.open(directory.path(), routes, peers, metrics, clock, fenceLoop);
         watch = WatchSetup.start(config, routes, clock, timer);
         connections = new OpenConnections(routes::connectionClosed, routes::connectionLost);
         probes = new Probes(connections, Duration.ofMillis(config.get(ServerKeys.LOSS_MILLIS)));
@@ -138,8 +141,7 @@ public final class NameServer implements AutoCloseable {
                 metrics,
                 access.rules()::gate,
                 logLimiter,
-                new Health(this::lacksQuorum, this::failingJobs),
-                operators);
+                new Internals(new Health(this::lacksQuorum, this::failingJobs), operators, roster.membership()));
         server = RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
                 .name("nameserver")
                 .listener(connections)
@@ -309,6 +311,7 @@ public final class NameServer implements AutoCloseable {
         }
         // Stop snapshots first: closing the connections empties the routes that the next start should restore.
         snapshotLoop.close();
+        fenceLoop.execute(roster::save);
         fenceLoop.close();
         if (config.get(ServerKeys.GRACEFUL)) {
             server.stop(Duration.ofSeconds(config.get(ServerKeys.SHUTDOWN_SECONDS)))

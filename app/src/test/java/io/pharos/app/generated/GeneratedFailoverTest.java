@@ -31,9 +31,4 @@ class GeneratedFailoverTest {
     Stream<DynamicTest> fixedDisagreementsStayFixed() {
         return Regressions.tests(directory, Topology.ELECTED, Topology.TWO_REGIONS);
     }
-
-    @TestFactory
-    Stream<DynamicTest> knownDisagreementsStillOccur() {
-        return Examples.tests(directory, Topology.ELECTED, Topology.TWO_REGIONS);
-    }
 }

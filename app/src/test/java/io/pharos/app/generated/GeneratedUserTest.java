@@ -30,9 +30,4 @@ class GeneratedUserTest {
     Stream<DynamicTest> fixedDisagreementsStayFixed() {
         return Regressions.tests(directory, Topology.SINGLE, Topology.TWO_GROUPS);
     }
-
-    @TestFactory
-    Stream<DynamicTest> knownDisagreementsStillOccur() {
-        return Examples.tests(directory, Topology.SINGLE, Topology.TWO_GROUPS);
-    }
 }

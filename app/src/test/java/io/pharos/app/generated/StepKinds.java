@@ -101,6 +101,7 @@ import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.RegisterBroker;
@@ -234,6 +235,7 @@ final class StepKinds {
                                 DeleteTopic.class,
                                 4,
                                 dice -> new DeleteTopic(dice.topic()),
+                                GetBrokerRoster.SPEC,
                                 DeleteTopicInBroker.SPEC,
                                 io.pharos.protocol.namesrv.DeleteTopic.SPEC)
                         .of(TOPIC_CHANGES)

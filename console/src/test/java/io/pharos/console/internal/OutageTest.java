@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.DeadGroup;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +60,7 @@ class OutageTest {
     void deadGroupIsNamedAndMakesTheTotalLagUnknown() throws Exception {
         cluster.stopBroker("b");
         await().atMost(TestCluster.TIMEOUT)
-                .until(() -> !DeadGroup.missedBy(cluster.admin, Scope.ALL).isEmpty());
+                .until(() -> !Roster.read(cluster.admin).missing(Scope.ALL).isEmpty());
 
         for (String path : List.of(
                 "/cluster",
@@ -70,15 +70,17 @@ class OutageTest {
                 "/groups",
                 "/groups/billing",
                 "/groups/billing/dead-letters",
-                RESET + "?topic=orders&to=latest",
                 "/storage",
                 "/quotas")) {
             assertThat(api.get(path).at("/failures/0/target").asText()).as(path).isEqualTo("b");
         }
         assertThat(api.get("/samples").at("/samples/0/lag").isNull()).isTrue();
-        assertThat(api.expect(200, "POST", RESET, "{'topic':'orders','to':'earliest'}")
-                        .at("/missing/0/target")
+        assertThat(api.get("/cluster").at("/cluster/brokers/1/sendProblem").asText())
+                .isEqualTo("no replica is registered");
+        assertThat(api.expect(502, "POST", RESET, "{'topic':'orders','to':'latest'}")
+                        .get("error")
                         .asText())
-                .isEqualTo("b");
+                .contains("b has no registered replica");
+        assertThat(first.offsets().get("billing", "orders", 0)).isZero();
     }
 }

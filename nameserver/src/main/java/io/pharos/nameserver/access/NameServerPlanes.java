@@ -8,6 +8,8 @@ import io.pharos.protocol.extension.ListFences;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.extension.UnwatchRoutes;
 import io.pharos.protocol.extension.WatchRoutes;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.BrokerHeartbeat;
 import io.pharos.protocol.namesrv.DeleteKvConfig;
@@ -59,6 +61,7 @@ public final class NameServerPlanes {
                     ListFences.SPEC,
                     GetDecisions.SPEC,
                     GetDivergence.SPEC,
+                    GetBrokerRoster.SPEC,
                     ExplainRoute.SPEC),
             Plane.BROKER,
             Set.of(
@@ -75,6 +78,7 @@ public final class NameServerPlanes {
                     AddWritePermission.SPEC,
                     DeleteTopic.SPEC,
                     UpdateNamesrvConfig.SPEC,
+                    ChangeBrokerRoster.SPEC,
                     SetFence.SPEC,
                     LiftFence.SPEC)));
 

@@ -2,6 +2,7 @@ package io.pharos.nameserver.fellow;
 
 import io.pharos.base.Clock;
 import io.pharos.nameserver.fence.FenceStore;
+import io.pharos.nameserver.internal.RosterStore;
 import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.Member;
 import io.pharos.nameserver.route.Routes;
@@ -17,7 +18,10 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +34,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the configured peer name servers for their fence decisions and brokers, and serves their polls. An unreachable
+ * Polls the configured peer name servers for their fence decisions, roster and brokers, and serves their polls. An unreachable
  * peer only delays the propagation of decisions.
  *
  * <p>Thread-safe, except for {@link #poll}, which must run on the executor.
@@ -46,6 +50,7 @@ public final class Fellows {
     private final Routes routes;
     private final Clock clock;
     private final Executor executor;
+    private volatile RosterStore roster;
 
     /** Sends a request to a peer. */
     @FunctionalInterface
@@ -77,6 +82,12 @@ public final class Fellows {
         this.routes = routes;
         this.clock = clock;
         this.executor = executor;
+        roster = RosterStore.inMemory(clock);
+    }
+
+    /** Sets the roster that the polls exchange. Not part of the public API. */
+    public void share(RosterStore store) {
+        roster = store;
     }
 
     /** Replaces the peers, and keeps what is known of those that stay. Call it on the executor. */
@@ -106,7 +117,7 @@ public final class Fellows {
                                     } else if (signer != null && !isSigned(response, poll, signer)) {
                                         peer.unsigned(response);
                                     } else {
-                                        peer.onResponse(response, seen(), clock.monotonicNanos());
+                                        peer.onResponse(response, seen(), roster, clock.monotonicNanos());
                                     }
                                 },
                                 executor);
@@ -117,7 +128,15 @@ public final class Fellows {
     /** Builds the response to a peer's poll. */
     public Reply answer(GetDecisions request) {
         byte[] body = new FellowNews(store.node(), clock.wallMillis(), store.all(), seen()).encode();
-        ExtFields fields = GetDecisions.Answer.to(request).toExt();
+        ExtFields.Builder all = ExtFields.builder();
+        GetDecisions.Answer.to(request).toExt().forEach(all::put);
+        List<RosterEntry> groups = roster.groups();
+        if (!groups.isEmpty()) {
+            all.put(
+                    BrokerRoster.PEER_FIELD,
+                    new String(new BrokerRoster(groups, List.of()).encode(), StandardCharsets.UTF_8));
+        }
+        ExtFields fields = all.build();
         return Reply.ok(
                 credential == null ? fields : Signatures.signed(fields, ByteBuffer.wrap(body), credential.get()), body);
     }

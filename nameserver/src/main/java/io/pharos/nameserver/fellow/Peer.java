@@ -1,6 +1,7 @@
 package io.pharos.nameserver.fellow;
 
 import io.pharos.nameserver.fence.FenceStore;
+import io.pharos.nameserver.internal.RosterStore;
 import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.FellowNews;
@@ -10,7 +11,9 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.BrokerRoster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -132,7 +135,7 @@ final class Peer {
      *
      * @param here the brokers that this name server sees; null if there are too many to list
      */
-    void onResponse(Command response, @Nullable List<SeenBroker> here, long nowNanos) {
+    void onResponse(Command response, @Nullable List<SeenBroker> here, RosterStore roster, long nowNanos) {
         pending = false;
         if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
             backoffUntilNanos = nowNanos + BACKOFF.toNanos();
@@ -140,11 +143,11 @@ final class Peer {
         } else if (response.code() != ResponseCode.SUCCESS) {
             setState(PeerState.REFUSING, "code " + response.code() + " " + response.remark());
         } else {
-            accept(response, here, nowNanos);
+            accept(response, here, roster, nowNanos);
         }
     }
 
-    private void accept(Command response, @Nullable List<SeenBroker> here, long nowNanos) {
+    private void accept(Command response, @Nullable List<SeenBroker> here, RosterStore roster, long nowNanos) {
         try {
             FellowNews peerState = FellowNews.decode(response.body());
             if (peerState.node().equals(store.node())) {
@@ -156,6 +159,11 @@ final class Peer {
             List<Decision> fresh = store.merge(peerState.decisions());
             learned.addAndGet(fresh.size());
             logLearned(fresh);
+            String groups = response.ext().get(BrokerRoster.PEER_FIELD);
+            if (groups != null) {
+                roster.merge(BrokerRoster.decode(StandardCharsets.UTF_8.encode(groups))
+                        .groups());
+            }
             lastResponseNanos = nowNanos;
             setState(PeerState.ANSWERING, "");
             compareBrokers(here, peerState.brokers());

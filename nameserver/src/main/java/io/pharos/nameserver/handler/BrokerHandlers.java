@@ -1,6 +1,7 @@
 package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.access.Ownership;
+import io.pharos.nameserver.internal.Membership;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.frame.Reply;
@@ -24,8 +25,10 @@ import java.util.concurrent.CompletionStage;
 final class BrokerHandlers {
     private final Routes routes;
     private final Ownership owners;
+    private final Membership membership;
 
-    BrokerHandlers(Routes routes, Ownership owners) {
+    BrokerHandlers(Routes routes, Ownership owners, Membership membership) {
+        this.membership = membership;
         this.routes = routes;
         this.owners = owners;
     }
@@ -63,6 +66,7 @@ final class BrokerHandlers {
     CompletionStage<Reply> deleteTopic(DeleteTopic request, Exchange exchange) {
         String cluster = request.clusterName();
         return routes.deleteTopic(request.topic(), cluster).thenApply(removed -> {
+            membership.topicDeleted(cluster);
             if (!removed.isEmpty()) {
                 Audit.changed(
                         "topic deleted",

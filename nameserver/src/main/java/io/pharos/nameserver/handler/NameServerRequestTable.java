@@ -2,11 +2,15 @@ package io.pharos.nameserver.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
+import io.pharos.base.Clock;
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fellow.Fellows;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.internal.Health;
+import io.pharos.nameserver.internal.Internals;
+import io.pharos.nameserver.internal.Membership;
+import io.pharos.nameserver.internal.RosterStore;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.ExplanationSources;
 import io.pharos.nameserver.route.Routes;
@@ -22,6 +26,8 @@ import io.pharos.protocol.extension.UnwatchRoutes;
 import io.pharos.protocol.extension.WatchRoutes;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.BrokerHeartbeat;
 import io.pharos.protocol.namesrv.DeleteKvConfig;
@@ -127,7 +133,9 @@ public final class NameServerRequestTable {
             LogLimiter logLimiter,
             BooleanSupplier lacksQuorum,
             OperatorCheck check) {
-        return of(subjects, pools, registrations, gates, logLimiter, new Health(lacksQuorum, List::of), check);
+        Membership membership = new Membership(RosterStore.inMemory(Clock.system()), subjects.routes(), Clock.system());
+        Internals internals = new Internals(new Health(lacksQuorum, List::of), check, membership);
+        return of(subjects, pools, registrations, gates, logLimiter, internals);
     }
 
     /** Builds the table of a running name server. Not part of the public API. */
@@ -137,27 +145,28 @@ public final class NameServerRequestTable {
             RegistrationObserver registrations,
             Function<RequestSpec<?>, @Nullable Gate> gates,
             LogLimiter logLimiter,
-            Health health,
-            OperatorCheck check) {
+            Internals internals) {
+        Health health = internals.health();
+        Membership membership = internals.membership();
         Routes routes = subjects.routes();
         KvStore kv = subjects.kv();
         ConfigStore<LiveSettings> config = subjects.config();
         Executor admin = pools.admin();
         QueryHandlers query = new QueryHandlers(routes, config);
-        BrokerHandlers broker = new BrokerHandlers(routes, subjects.owners());
+        BrokerHandlers broker = new BrokerHandlers(routes, subjects.owners(), membership);
         KvHandlers store = new KvHandlers(kv, logLimiter);
         ConfigHandlers settings = new ConfigHandlers(config);
         FenceHandlers fences = new FenceHandlers(subjects.fencing(), health);
         PeerHandlers peers = new PeerHandlers(subjects.fellows());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
         WatchHandlers watches = new WatchHandlers(subjects.watch(), health.lacksQuorum());
-        return new Changes(check, admin)
-                .of(broker, fences, store, settings)
+        return new Changes(internals.operators(), admin)
+                .of(broker, fences, store, settings, membership)
                 .onEventLoop(GetRouteInfo.SPEC, answering(query::route))
                 .onEventLoop(
                         RegisterBroker.SPEC,
                         new RegisterBrokerHandler(
-                                routes, kv, config, subjects.owners(), pools.decoding(), registrations))
+                                routes, kv, config, subjects.owners(), pools.decoding(), registrations, membership))
                 .onEventLoop(BrokerHeartbeat.SPEC, answering(broker::heartbeat))
                 .onEventLoop(QueryDataVersion.SPEC, answering(broker::dataVersion))
                 .onEventLoop(UnregisterBroker.SPEC, broker::unregister)
@@ -177,6 +186,7 @@ public final class NameServerRequestTable {
                         admin,
                         GetHasUnitSubUnunitTopicList.SPEC,
                         answering((request, on) -> query.unitTopics(UnitFilter.SUBSCRIBED_NOT_UNIT)))
+                .on(admin, GetBrokerRoster.SPEC, answering((request, on) -> membership.list()))
                 .on(admin, ListFences.SPEC, answering((request, on) -> fences.list()))
                 .on(admin, GetDecisions.SPEC, answering((request, on) -> peers.decisions(request)))
                 .on(admin, GetDivergence.SPEC, answering((request, on) -> peers.divergence()))
@@ -195,7 +205,11 @@ public final class NameServerRequestTable {
     /** Adds the requests of the operator plane, each with a check of the sender's permission. */
     private record Changes(OperatorCheck check, Executor admin) {
         RequestTable.Builder of(
-                BrokerHandlers broker, FenceHandlers fences, KvHandlers store, ConfigHandlers settings) {
+                BrokerHandlers broker,
+                FenceHandlers fences,
+                KvHandlers store,
+                ConfigHandlers settings,
+                Membership membership) {
             RequestTable.Builder table = RequestTable.builder()
                     .onEventLoop(
                             DeleteTopic.SPEC,
@@ -207,6 +221,7 @@ public final class NameServerRequestTable {
             add(table, AddWritePermission.SPEC, AddWritePermission::brokerName, fences::allowWrites);
             add(table, SetFence.SPEC, SetFence::brokerName, fences::set);
             add(table, LiftFence.SPEC, LiftFence::brokerName, fences::lift);
+            add(table, ChangeBrokerRoster.SPEC, ChangeBrokerRoster::brokerName, answering(membership::change));
             add(table, PutKvConfig.SPEC, request -> null, answering(store::put));
             add(table, DeleteKvConfig.SPEC, request -> null, answering(store::delete));
             add(table, UpdateNamesrvConfig.SPEC, request -> null, answering(settings::update));

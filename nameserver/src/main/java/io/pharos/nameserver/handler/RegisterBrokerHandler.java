@@ -3,6 +3,7 @@ package io.pharos.nameserver.handler;
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
+import io.pharos.nameserver.internal.Membership;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Origin;
@@ -37,6 +38,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
     private final Ownership owners;
     private final LongFunction<Executor> decoding;
     private final RegistrationObserver observer;
+    private final Membership membership;
 
     RegisterBrokerHandler(
             Routes routes,
@@ -44,7 +46,9 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             ConfigStore<LiveSettings> config,
             Ownership owners,
             LongFunction<Executor> decoding,
-            RegistrationObserver observer) {
+            RegistrationObserver observer,
+            Membership membership) {
+        this.membership = membership;
         this.routes = routes;
         this.kv = kv;
         this.config = config;
@@ -80,9 +84,13 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             RegistrationDecoder.Decoded decoded =
                     decode(request, exchange.command().version(), header.identity());
             Origin origin = new Origin(connection, exchange.connection()::isOpen);
-            RegistrationResult result = routes.register(header, decoded.registration(), decoded.body(), origin)
-                    .toCompletableFuture()
-                    .join();
+            RegistrationResult result = membership.register(
+                    header.identity(),
+                    connection,
+                    decoded.registration().topics().keySet().stream(),
+                    () -> routes.register(header, decoded.registration(), decoded.body(), origin)
+                            .toCompletableFuture()
+                            .join());
             observer.registered(Outcome.CHANGED, request.body().remaining());
             response.complete(reply(result));
         } catch (RuntimeException failure) {

@@ -2,6 +2,7 @@ package io.pharos.nameserver.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.nameserver.RosterTest;
 import io.pharos.protocol.extension.ExtensionRequests;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.RequestSpec;
@@ -23,6 +24,7 @@ class NameServerRequestTableTest {
             KvHandlersTest.class,
             QueryHandlersTest.class,
             RegisterBrokerHandlerTest.class,
+            RosterTest.class,
             WatchHandlersTest.class);
 
     @TempDir

@@ -1,6 +1,8 @@
 package io.pharos.protocol.extension;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import java.util.List;
 
 /** The requests that Pharos adds. */
@@ -15,6 +17,8 @@ public final class ExtensionRequests {
             ListFences.SPEC,
             GetDecisions.SPEC,
             GetDivergence.SPEC,
+            GetBrokerRoster.SPEC,
+            ChangeBrokerRoster.SPEC,
             ExplainRoute.SPEC,
             WatchRoutes.SPEC,
             UnwatchRoutes.SPEC);

@@ -1,9 +1,9 @@
 package io.pharos.admin.internal.access;
 
-import io.pharos.admin.internal.cluster.AbsentGroups;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -139,7 +139,7 @@ public final class AccessAdmin {
     /** Succeeds too where the user exists with this secret, so that it can be repeated after a partial failure. */
     public List<Outcome> create(Scope scope, String name, String secret, boolean superUser) {
         UserDetails user = new UserDetails(new UserInfo(name, secret, superUser, true), List.of());
-        return change(scope, broker -> switch (BrokerUsers.of(broker).add(user)) {
+        return onAll(scope, broker -> switch (BrokerUsers.of(broker).add(user)) {
             case CREATED -> "created";
             case UNCHANGED -> "exists already";
             case DIFFERENT ->
@@ -309,7 +309,7 @@ public final class AccessAdmin {
 
     /** Creates the users that a group lacks. It fails for users that exist otherwise, and leaves those as they are. */
     public List<Outcome> addAll(Scope scope, List<UserDetails> users) {
-        return change(scope, broker -> {
+        return onAll(scope, broker -> {
             Map<BrokerUsers.Added, List<String>> results = addAll(BrokerUsers.of(broker), users);
             String done =
                     results.getOrDefault(BrokerUsers.Added.CREATED, List.of()).size() + " created, "
@@ -340,16 +340,26 @@ public final class AccessAdmin {
         });
     }
 
-    private List<Outcome> change(Scope scope, Function<BrokerClient, String> change) {
+    private List<Outcome> onAll(Scope scope, Function<BrokerClient, String> change) {
         Partial<Map<BrokerClient, String>> groups = discovery.query(scope, BrokerClient::name);
         scope.requireOneCluster(groups);
-        return apply(scope, groups, (broker, name) -> change.apply(broker));
+        return discovery.change(groups, (broker, name) -> change.apply(broker));
     }
 
-    /** A group that is down would keep a revoked right, so it makes the change fail. */
+    private List<Outcome> change(Scope scope, Function<BrokerClient, String> change) {
+        return recorded(scope, onAll(scope, change));
+    }
+
     private <T> List<Outcome> apply(
             Scope scope, Partial<Map<BrokerClient, T>> groups, BiFunction<BrokerClient, T, String> change) {
-        return Stream.concat(discovery.change(groups, change).stream(), AbsentGroups.of(client, scope, groups).stream())
-                .toList();
+        return recorded(scope, discovery.change(groups, change));
+    }
+
+    /** A retired group would keep a revoked right or secret, so its store must not return unnoticed. */
+    private List<Outcome> recorded(Scope scope, List<Outcome> outcomes) {
+        if (outcomes.stream().anyMatch(Outcome::ok)) {
+            Roster.read(client).markOutdated(scope);
+        }
+        return outcomes;
     }
 }

@@ -93,8 +93,10 @@ public final class ClusterAdmin {
                     fenced,
                     stats.value().get(broker)));
         }
-        ReplicaGroups replication = ReplicaGroups.read(client, views.value().values(), unresponsive);
+        Roster roster = Roster.read(client, views.value());
+        ReplicaGroups replication = ReplicaGroups.read(roster, views.value().values(), unresponsive);
         return new Partial<>(new Overview(nameServers, statuses, replication), views.failures())
+                .plus(roster.failures(Scope.ALL))
                 .plus(stats.failures())
                 .plus(fences.failures());
     }

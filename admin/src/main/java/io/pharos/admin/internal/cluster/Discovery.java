@@ -7,6 +7,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.ClusterInfo;
@@ -15,6 +16,7 @@ import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.protocol.route.TopicRoute;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Finds brokers and routes. Merges the views of all name servers, because one of them may be incomplete. */
 public final class Discovery {
@@ -67,10 +70,37 @@ public final class Discovery {
         return Scope.named(brokers().value(), nameOrAddress);
     }
 
-    /** Queries the brokers of a scope in parallel. The failures include unreachable name servers. */
+    /**
+     * Queries the brokers of a scope in parallel. The failures include the members that are down. They include unreachable name
+     * servers only without a roster, because only then might those know further brokers.
+     */
     public <T> Partial<Map<BrokerClient, T>> query(Scope scope, Function<BrokerClient, T> query) {
-        Partial<List<BrokerClient>> brokers = brokers();
-        return client.gather(scope.select(brokers.value()), query).plus(brokers.failures());
+        Partial<Map<String, ClusterInfo>> views = views();
+        Partial<List<BrokerClient>> brokers = brokersOf(views);
+        Roster roster = Roster.read(client, views.value());
+        new Partial<>(
+                        scope,
+                        roster.failures(Scope.ALL).stream()
+                                .filter(down -> scope.brokers().contains(down.target()))
+                                .toList())
+                .requireComplete();
+        return client.gather(scope.select(brokers.value()), query)
+                .plus(roster.isKept() ? roster.failures(scope) : brokers.failures());
+    }
+
+    /**
+     * Removes routes from the name servers, after the brokers have deleted the topics. With a roster, one that is down is no
+     * failure: it takes the routes from the brokers' registrations when it returns.
+     */
+    public List<Outcome> deleteRoutes(@Nullable String cluster, Collection<String> topics, String done) {
+        Partial<Map<String, ClusterInfo>> views = views();
+        List<String> needed = Roster.read(client, views.value()).isKept()
+                ? List.copyOf(views.value().keySet())
+                : client.nameServers();
+        return client.apply(needed, address -> {
+            topics.forEach(topic -> client.call(address, new DeleteTopic(topic, cluster)));
+            return done;
+        });
     }
 
     /**

@@ -6,7 +6,9 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
+import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
@@ -61,6 +63,25 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
 
         public boolean hasMaster() {
             return replicas.stream().anyMatch(replica -> replica.role() == Topology.Role.MASTER);
+        }
+
+        /** The replicas that run and are in the sync state set. */
+        public long runningInSync() {
+            return replicas.stream()
+                    .filter(replica ->
+                            (replica.up() || replica.deniesCaller()) && Boolean.TRUE.equals(replica.inSync()))
+                    .count();
+        }
+
+        /** Why its replicas would reject a send; null if they would not. */
+        public @Nullable String sendProblem() {
+            if (!hasMaster()) {
+                return "it has no master";
+            } else if (minInSyncReplicas != null && runningInSync() < minInSyncReplicas) {
+                return runningInSync() + " of its " + replicas.size()
+                        + " replicas run in sync, and minInSyncReplicas is " + minInSyncReplicas;
+            }
+            return null;
         }
 
         public boolean hasRegisteredReplica() {
@@ -141,6 +162,19 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
      * @param unresponsive addresses that the caller has already waited for in vain
      */
     public static ReplicaGroups read(AdminClient client, Collection<ClusterInfo> views, Set<String> unresponsive) {
+        return read(client, views, unresponsive, Map.of());
+    }
+
+    /** The same, with the roster's slaves of fixed roles that are down. */
+    public static ReplicaGroups read(Roster roster, Collection<ClusterInfo> views, Set<String> unresponsive) {
+        return read(roster.client(), views, unresponsive, roster.groups());
+    }
+
+    private static ReplicaGroups read(
+            AdminClient client,
+            Collection<ClusterInfo> views,
+            Set<String> unresponsive,
+            Map<String, RosterEntry> roster) {
         Map<String, BrokerData> registered = new TreeMap<>();
         views.forEach(view -> view.brokers()
                 .forEach((name, data) -> registered.merge(
@@ -158,7 +192,11 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
         List<ControllerAdmin.Voter> voters = admin.voters(addresses);
         Map<BrokerData, Group> groups = client.map(reports.keySet(), data -> {
             List<Report> members = requireNonNull(reports.get(data));
-            return describe(data, members, decided(admin, voters, controllersOf(members), data.brokerName()));
+            return describe(
+                    data,
+                    members,
+                    decided(admin, voters, controllersOf(members), data.brokerName()),
+                    missingSlaves(data, members, roster.get(data.brokerName())));
         });
         return new ReplicaGroups(
                 Stream.concat(
@@ -277,7 +315,24 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
         }
     }
 
-    private static Group describe(BrokerData data, List<Report> reports, GetSyncStateData.@Nullable Group decided) {
+    /** In controller mode, a replica's broker id changes with its role, and the controller lists the replicas. */
+    private static List<Replica> missingSlaves(BrokerData data, List<Report> reports, @Nullable RosterEntry recorded) {
+        if (recorded == null
+                || !controllersOf(reports).isEmpty()
+                || reports.stream().allMatch(report -> report.failure != null)) {
+            return List.of();
+        }
+        return recorded.replicas().tailMap(1L).entrySet().stream()
+                .filter(slave -> slave.getKey() != ApacheFence.RETIRED_ID
+                        && !data.addresses().containsKey(slave.getKey())
+                        && !data.addresses().containsValue(slave.getValue()))
+                .map(slave -> new Replica(
+                        slave.getKey(), Topology.Role.SLAVE, slave.getValue(), false, null, null, "not running"))
+                .toList();
+    }
+
+    private static Group describe(
+            BrokerData data, List<Report> reports, GetSyncStateData.@Nullable Group decided, List<Replica> missing) {
         Report newest = reports.stream()
                 .max(Comparator.comparing(
                                 (Report report) -> requireNonNullElse(report.number("pharosMasterEpoch"), -1L))
@@ -290,7 +345,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                 .findFirst()
                 .map(master -> master.number(LOG_END))
                 .orElse(null);
-        List<Replica> replicas = new ArrayList<>();
+        List<Replica> replicas = new ArrayList<>(missing);
         for (Report report : reports) {
             long id = idOf(report, known);
             boolean master = decided == null

@@ -2,7 +2,7 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.route.Names;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -24,14 +24,6 @@ public final class ResourceNames {
     public static final String SELF_TEST_TOPIC = "SELF_TEST_TOPIC";
 
     private static final Pattern GROUP = Pattern.compile("[%|a-zA-Z0-9_-]{1,255}");
-    private static final Set<String> TOPICS = Set.of(
-            TEMPLATE_TOPIC,
-            DelayLevels.TOPIC,
-            "BenchmarkTest",
-            "TRANS_CHECK_MAX_TIME_TOPIC",
-            SELF_TEST_TOPIC,
-            "OFFSET_MOVED_EVENT",
-            "CHECKPOINT_TOPIC");
     private static final Set<String> GROUPS = Set.of(
             TOOLS_GROUP,
             HANDOVER_GROUP,
@@ -60,12 +52,7 @@ public final class ResourceNames {
     }
 
     public static boolean isSystemTopic(String topic, BrokerRef broker) {
-        return TOPICS.contains(topic)
-                || topic.startsWith("rmq_sys_")
-                || topic.startsWith("RMQ_SYS_")
-                || topic.equals(broker.name())
-                || topic.equals(broker.cluster())
-                || topic.equals(broker.cluster() + "_REPLY_TOPIC");
+        return SystemTopicNames.contains(topic, broker.cluster(), broker.name());
     }
 
     /** Whether it is neither a system topic, a retry topic nor a dead-letter topic. */

@@ -2,12 +2,18 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The name servers and broker groups of a cluster, with each replica. A null value is unknown. */
@@ -19,13 +25,16 @@ public record Topology(List<ClusterAdmin.NameServerStatus> nameServers, List<Bro
      *
      * @param writesStopped by the broker's permission or by any name server
      * @param fences on this broker, or on one of its topics
+     * @param replicas including those that are down
+     * @param sendProblem why sends fail, apart from a stop-write; null if they do not
      */
     public record BrokerGroup(
             String cluster,
             String name,
             @Nullable Boolean writesStopped,
             List<FenceAdmin.Fence> fences,
-            List<Replica> replicas) {}
+            List<Replica> replicas,
+            @Nullable String sendProblem) {}
 
     /** Broker id 0 is the master. */
     public enum Role {
@@ -54,7 +63,8 @@ public record Topology(List<ClusterAdmin.NameServerStatus> nameServers, List<Bro
             @Nullable Long outPerSecond,
             @Nullable Integer diskPercent,
             @Nullable Long commitLogOffset,
-            boolean writable) {}
+            boolean writable,
+            @Nullable String storeProblem) {}
 
     private record Member(BrokerData group, long id, String address) {
         @Override
@@ -78,11 +88,13 @@ public record Topology(List<ClusterAdmin.NameServerStatus> nameServers, List<Bro
                 member -> stats(client, member));
         Partial<List<FenceAdmin.Fence>> fences =
                 new FenceAdmin(client).list(views.value().keySet());
+        Roster roster = Roster.read(client, views.value());
+        Map<String, ReplicaGroups.Group> replicated = replicated(roster, views.value(), groups.values(), stats.value());
         Map<BrokerData, BrokerGroup> brokers = client.map(groups.values(), group -> {
             boolean stoppedInRoutes = !discovery
                     .nameServersStopping(new BrokerClient(client, BrokerRef.of(group)))
                     .isEmpty();
-            return describe(group, stats.value(), fences.value(), stoppedInRoutes);
+            return describe(group, stats.value(), fences.value(), stoppedInRoutes, replicated.get(group.brokerName()));
         });
         List<ClusterAdmin.NameServerStatus> nameServers = new ArrayList<>();
         for (String address : client.nameServers()) {
@@ -90,9 +102,37 @@ public record Topology(List<ClusterAdmin.NameServerStatus> nameServers, List<Bro
             nameServers.add(new ClusterAdmin.NameServerStatus(
                     address, view == null ? null : view.brokers().size()));
         }
-        return new Partial<>(new Topology(nameServers, List.copyOf(brokers.values())), views.failures())
+        List<BrokerGroup> all = Stream.concat(
+                        brokers.values().stream(),
+                        roster.missing(Scope.ALL).stream().map(Topology::down))
+                .sorted(Comparator.comparing(BrokerGroup::name))
+                .toList();
+        return new Partial<>(new Topology(nameServers, all), views.failures())
                 .plus(stats.failures())
                 .plus(fences.failures());
+    }
+
+    private static Map<String, ReplicaGroups.Group> replicated(
+            Roster roster, Map<String, ClusterInfo> views, Collection<BrokerData> groups, Map<Member, Stats> stats) {
+        Set<String> unresponsive = groups.stream()
+                .flatMap(group -> members(group).stream())
+                .filter(member -> !stats.containsKey(member))
+                .map(Member::address)
+                .collect(Collectors.toSet());
+        return ReplicaGroups.read(roster, views.values(), unresponsive).groups().stream()
+                .collect(Collectors.toMap(ReplicaGroups.Group::name, group -> group, (first, other) -> first));
+    }
+
+    private static BrokerGroup down(RosterEntry group) {
+        List<Replica> replicas = group.replicas().entrySet().stream()
+                .map(replica -> new Replica(
+                        replica.getKey(),
+                        replica.getKey() == 0 ? Role.MASTER : Role.SLAVE,
+                        replica.getValue(),
+                        null,
+                        null))
+                .toList();
+        return new BrokerGroup(group.cluster(), group.name(), null, List.of(), replicas, "no replica is registered");
     }
 
     private static BrokerData preferred(BrokerData first, BrokerData other) {
@@ -106,7 +146,11 @@ public record Topology(List<ClusterAdmin.NameServerStatus> nameServers, List<Bro
     }
 
     private static BrokerGroup describe(
-            BrokerData group, Map<Member, Stats> stats, List<FenceAdmin.Fence> allFences, boolean stoppedInRoutes) {
+            BrokerData group,
+            Map<Member, Stats> stats,
+            List<FenceAdmin.Fence> allFences,
+            boolean stoppedInRoutes,
+            ReplicaGroups.@Nullable Group replicated) {
         String masterAddress = group.addresses().get(0L);
         Stats master = masterAddress == null ? null : stats.get(new Member(group, 0, masterAddress));
         List<Replica> replicas = members(group).stream()
@@ -124,7 +168,24 @@ public record Topology(List<ClusterAdmin.NameServerStatus> nameServers, List<Bro
         if (stoppedInRoutes || fences.stream().anyMatch(fence -> fence.topic() == null)) {
             stopped = true;
         }
-        return new BrokerGroup(group.cluster(), group.brokerName(), stopped, fences, replicas);
+        Stream<Replica> missing = Stream.ofNullable(replicated)
+                .flatMap(known -> known.replicas().stream())
+                .filter(replica -> !group.addresses().containsValue(replica.address()))
+                .map(replica -> new Replica(replica.id(), Role.SLAVE, replica.address(), null, null));
+        return new BrokerGroup(
+                group.cluster(),
+                group.brokerName(),
+                stopped,
+                fences,
+                Stream.concat(replicas.stream(), missing).toList(),
+                masterAddress == null ? "it has no master" : sendProblem(master, replicated));
+    }
+
+    private static @Nullable String sendProblem(@Nullable Stats master, ReplicaGroups.@Nullable Group replicated) {
+        if (master == null) {
+            return "its master does not respond";
+        }
+        return master.storeProblem() != null || replicated == null ? master.storeProblem() : replicated.sendProblem();
     }
 
     /** The two offsets are read at slightly different times, so the slave can appear to be ahead. */
@@ -145,6 +206,7 @@ public record Topology(List<ClusterAdmin.NameServerStatus> nameServers, List<Bro
                 runtime.rate("getTransferredTps", "getTransferedTps"),
                 runtime.diskPercent(),
                 runtime.stats().has(LOG_END) ? Long.valueOf(runtime.stats().number(LOG_END)) : null,
-                member.id() == 0 && Permissions.canWrite(process.permission()));
+                member.id() == 0 && Permissions.canWrite(process.permission()),
+                runtime.storeProblem());
     }
 }

@@ -10,6 +10,7 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -81,7 +82,9 @@ public final class Doctor {
                         .filter(broker -> broker.ref().master() != null)
                         .toList());
         findings.addAll(access.value());
-        findings.addAll(ReplicationChecks.examine(client, views.value()));
+        Roster roster = Roster.read(client, views.value());
+        findings.addAll(ReplicationChecks.examine(roster, views.value()));
+        findings.addAll(MemberChecks.examine(client, roster, brokers));
         examined.plus(fences.failures())
                 .plus(contents.failures())
                 .plus(access.failures())

@@ -22,6 +22,8 @@ public record Finding(Check check, String subject, String problem, String remedy
         ACCESS,
         NOT_CHECKED,
         MIRROR,
+        DRIFT,
+        DUPLICATE_BROKER,
         LEFT_TOPIC
     }
 }

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.internal.migration.ApacheFence;
@@ -26,10 +27,11 @@ final class ReplicationChecks {
 
     private ReplicationChecks() {}
 
-    static List<Finding> examine(AdminClient client, Map<String, ClusterInfo> views) {
-        ReplicaGroups cluster = ReplicaGroups.read(client, views.values(), Set.of());
+    static List<Finding> examine(Roster roster, Map<String, ClusterInfo> views) {
+        AdminClient client = roster.client();
+        ReplicaGroups cluster = ReplicaGroups.read(roster, views.values(), Set.of());
         List<Finding> findings = new ArrayList<>();
-        DeadGroup.find(client, views, cluster.groupsWithUnregistered(client, views.values()))
+        DeadGroup.find(roster, cluster.groupsWithUnregistered(client, views.values()))
                 .forEach(dead ->
                         findings.add(new Finding(Check.GROUP_DOWN, dead.name(), dead.problem(), dead.remedy())));
         findings.addAll(examine(cluster));
@@ -133,9 +135,7 @@ final class ReplicationChecks {
 
     private static Optional<Finding> syncStateSet(ReplicaGroups.Group group) {
         Long minimum = group.minInSyncReplicas();
-        long live = group.replicas().stream()
-                .filter(replica -> (replica.up() || replica.deniesCaller()) && Boolean.TRUE.equals(replica.inSync()))
-                .count();
+        long live = group.runningInSync();
         if (minimum == null || live > minimum) {
             return Optional.empty();
         }
@@ -156,10 +156,9 @@ final class ReplicationChecks {
                     Check.REPLICATION,
                     subject,
                     problem,
-                    replica.up() || group.controllers().isEmpty()
+                    replica.up()
                             ? "see this broker's log, and check that the replicas can reach each other"
-                            : "start it; if it is gone for good, remove it with 'pharos replica remove " + group.name()
-                                    + " " + replica.id() + "'"));
+                            : "start it; if it is gone for good, remove it with '" + removal(group, replica) + "'"));
         }
         return lag == null || lag <= MAX_LAG_BYTES
                 ? Optional.empty()
@@ -168,6 +167,12 @@ final class ReplicationChecks {
                         subject,
                         "is " + (lag >> 20) + " MiB behind its master",
                         "if the lag in 'pharos cluster' does not shrink, check the slave's log, disk and network"));
+    }
+
+    private static String removal(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+        return group.controllers().isEmpty()
+                ? "pharos broker remove " + group.name() + (replica.id() == 0 ? "" : " --slave " + replica.id())
+                : "pharos replica remove " + group.name() + " " + replica.id();
     }
 
     private static Optional<Finding> tooOld(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {

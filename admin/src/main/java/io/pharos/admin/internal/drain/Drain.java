@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.group.GroupAdmin;
@@ -12,6 +13,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.base.Clock;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,10 +92,14 @@ public final class Drain {
         }
     }
 
-    /** Drains until the broker is safe to stop or the deadline passes. Writes stay stopped in both cases. */
+    /** Drains until the broker is safe to stop or the deadline passes. Writes stay stopped in both cases. A finished drain retires the group in the roster. */
     public DrainStatus run(Duration deadline, Consumer<DrainStatus> progress) throws InterruptedException {
         requireAllowed(DrainPlan.check(broker));
-        return poll(this::step, DrainStatus::safeToStop, deadline, progress);
+        DrainStatus status = poll(this::step, DrainStatus::safeToStop, deadline, progress);
+        if (status.safeToStop()) {
+            Roster.read(broker.client()).set(broker.name(), RosterEntry.State.RETIRED);
+        }
+        return status;
     }
 
     /** Returns the verdict without changing anything. Waits only while observation alone can still make it "safe". */

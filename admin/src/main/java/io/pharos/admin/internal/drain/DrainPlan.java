@@ -5,6 +5,7 @@ import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,7 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
         StopWrite.missingNameServers(broker.client(), broker.config())
                 .ifPresent((broker.runtime().supportsDrain() ? warnings : problems)::add);
         List<String> ordered = topics.values().stream()
-                .filter(topic ->
-                        topic.order() || "FIFO".equals(topic.attributes().get("message.type")))
+                .filter(TopicAdmin::isOrdered)
                 .map(TopicConfig::name)
                 .toList();
         if (!ordered.isEmpty()) {

@@ -4,42 +4,41 @@ import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
-import io.pharos.admin.internal.cluster.OffsetTable;
-import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.group.GroupState;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.admin.internal.storage.StorageAdmin;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.message.TopicType;
-import io.pharos.protocol.internal.storage.ReserveTime;
-import io.pharos.protocol.internal.storage.StorageStatus;
-import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Prepares a broker to replace another. Topics, groups and offsets that the target already has stay as they are. */
+/** Prepares a broker to join or replace others. Topics, groups and offsets that the target already has stay as they are. */
 public final class MetadataCopy {
     /** A broker rewrites its whole table for each request. */
     private static final int BATCH = 500;
 
-    private final BrokerClient source;
+    private final List<BrokerClient> sources;
+    private final Predicate<String> wanted;
     private final BrokerClient target;
     private final List<Outcome> failures = new ArrayList<>();
 
@@ -53,8 +52,9 @@ public final class MetadataCopy {
             List<String> differingUsers,
             List<String> retentionNotCopied) {}
 
-    private MetadataCopy(BrokerClient source, BrokerClient target) {
-        this.source = source;
+    private MetadataCopy(List<BrokerClient> sources, BrokerClient target, Predicate<String> wanted) {
+        this.sources = sources;
+        this.wanted = wanted;
         this.target = target;
     }
 
@@ -63,7 +63,13 @@ public final class MetadataCopy {
         if (source.name().equals(target.name())) {
             throw AdminException.invalid("the source and the target are the same broker");
         }
-        return new MetadataCopy(source, target).run(dryRun);
+        return copy(List.of(source), target, topic -> true, dryRun);
+    }
+
+    /** Copies some topics, and everything else. Where the sources differ, the first one counts. */
+    static Partial<Copied> copy(
+            List<BrokerClient> sources, BrokerClient target, Predicate<String> topics, boolean dryRun) {
+        return new MetadataCopy(sources, target, topics).run(dryRun);
     }
 
     private Partial<Copied> run(boolean dryRun) {
@@ -72,14 +78,15 @@ public final class MetadataCopy {
         List<String> createdUsers = users.getOrDefault(BrokerUsers.Added.CREATED, List.of());
         List<String> differingUsers = users.getOrDefault(BrokerUsers.Added.DIFFERENT, List.of());
 
-        GroupTable groupTable = source.groupTable();
-        Map<String, GroupConfig> groups = new TreeMap<>(groupTable.groups());
+        List<GroupTable> groupTables =
+                sources.stream().map(BrokerClient::groupTable).toList();
+        Map<String, GroupConfig> groups = new TreeMap<>();
+        groupTables.forEach(table -> table.groups().forEach(groups::putIfAbsent));
         groups.keySet().removeIf(ResourceNames::isSystemGroup);
         groups.keySet().removeAll(target.groups().keySet());
         Map<String, TopicConfig> existing = new HashMap<>(target.topics());
-        Map<String, TopicConfig> topics = new TreeMap<>(source.topics());
-        topics.keySet().removeIf(topic -> ResourceNames.isSystemTopic(topic, source.ref()));
-        List<String> withoutRetention = dropInactiveRetention(topics);
+        List<String> withoutRetention = new ArrayList<>();
+        Map<String, TopicConfig> topics = sourceTopics(withoutRetention);
         // An interrupted copy leaves closed topics, which this run completes.
         topics.values().stream()
                 .filter(topic -> topic.permission() != 0)
@@ -107,9 +114,9 @@ public final class MetadataCopy {
         List<String> createdGroups = createAll(groups, target::putGroups, target::putGroup);
         // Topics stay closed to clients until the groups have offsets in them.
         Map<String, TopicConfig> closed = new TreeMap<>(topics);
-        closed.replaceAll((name, topic) -> topic.withPermission(0));
+        closed.replaceAll((name, topic) -> topic.withPermission(TopicExtension.CLOSED));
         topics.keySet().retainAll(new HashSet<>(createAll(closed, target::putTopics, target::putTopic)));
-        copySubscriptionState(groupTable);
+        TopicExtension.prepare(target, target.topics(), groupTables, subscriptions());
         // Quotas come before the topics open, but after they exist: the default quota could forbid this copy to create
         // them.
         List<String> quotas = copyQuotas(false);
@@ -126,34 +133,47 @@ public final class MetadataCopy {
                 failures);
     }
 
-    /** Removes each {@code reserve.time} that would start to expire messages on the target, and returns the topics. */
-    private List<String> dropInactiveRetention(Map<String, TopicConfig> topics) {
-        if (topics.values().stream().allMatch(topic -> ReserveTime.hoursOf(topic) == ReserveTime.DEFAULT)) {
-            return List.of();
-        }
-        long targetHours = StorageAdmin.read(target, null, 0)
-                .map(StorageStatus::retentionHours)
-                .orElse(0L);
-        List<TopicConfig> affected = topics.values().stream()
-                .filter(topic -> StorageAdmin.wouldShortenRetention(source, topic, targetHours))
-                .toList();
-        for (TopicConfig topic : affected) {
-            Map<String, String> attributes = new TreeMap<>(topic.attributes());
-            attributes.remove(ReserveTime.ATTRIBUTE);
-            topics.put(topic.name(), topic.withAttributes(attributes));
-        }
-        return affected.stream().map(TopicConfig::name).toList();
+    /** Adds the names of the topics that lose their {@code reserve.time} to the list. */
+    private Map<String, TopicConfig> sourceTopics(List<String> withoutRetention) {
+        Map<String, TopicConfig> topics = new TreeMap<>();
+        sources.forEach(source -> source.topics().forEach((name, topic) -> {
+            TopicConfig known = topics.get(name);
+            if ((known == null || known.permission() == TopicExtension.CLOSED)
+                    && wanted.test(name)
+                    && !ResourceNames.isSystemTopic(name, source.ref())) {
+                TopicConfig copy = TopicAdmin.withoutInactiveRetention(source, topic, target);
+                topics.put(name, copy);
+                if (!copy.equals(topic)) {
+                    withoutRetention.add(name);
+                }
+            }
+        }));
+        return topics;
+    }
+
+    private Set<GroupTopic> subscriptions() {
+        return sources.stream()
+                .flatMap(source ->
+                        GroupState.read(source, group -> !ResourceNames.isSystemGroup(group)).subscriptions().stream())
+                .collect(Collectors.toSet());
     }
 
     private List<String> copyQuotas(boolean dryRun) {
-        Partial<List<String>> copied = QuotaAdmin.copy(source, target, dryRun);
-        failures.addAll(copied.failures());
-        return copied.value();
+        Set<String> names = new LinkedHashSet<>();
+        for (BrokerClient source : sources) {
+            Partial<List<String>> copied = QuotaAdmin.copy(source, target, dryRun);
+            failures.addAll(copied.failures());
+            names.addAll(copied.value());
+        }
+        return List.copyOf(names);
     }
 
     /** Throws on a failure, because clients that the target does not know must not be routed to it. */
     private Map<BrokerUsers.Added, List<String>> copyUsers(boolean dryRun) {
-        List<UserDetails> users = BrokerUsers.of(source).export();
+        Map<String, UserDetails> byName = new LinkedHashMap<>();
+        sources.forEach(
+                source -> BrokerUsers.of(source).export().forEach(user -> byName.putIfAbsent(user.name(), user)));
+        List<UserDetails> users = List.copyOf(byName.values());
         if (users.isEmpty() || !dryRun) {
             return AccessAdmin.addAll(BrokerUsers.of(target), users);
         }
@@ -198,36 +218,6 @@ public final class MetadataCopy {
                 throw failure;
             }
             return Optional.of(failure.getMessage());
-        }
-    }
-
-    /** Without an offset, a group that starts from the latest message would skip what reaches the target before it does. */
-    private void copySubscriptionState(GroupTable sourceGroups) {
-        Map<String, TopicConfig> topics = target.topics();
-        Set<String> groups = target.groups().keySet();
-        sourceGroups
-                .forbidden()
-                .forEach((group, byTopic) -> byTopic.forEach((topic, bits) -> {
-                    if ((bits & Permission.READ) != 0 && groups.contains(group) && topics.containsKey(topic)) {
-                        target.call(new GroupForbidden(group, topic, false));
-                    }
-                }));
-        OffsetTable offsets = target.offsets();
-        for (GroupTopic key : GroupState.read(source, group -> !ResourceNames.isSystemGroup(group))
-                .subscriptions()) {
-            TopicConfig topic = topics.get(key.topic());
-            if (topic != null && groups.contains(key.group())) {
-                List<QueueRange> queues = target.ranges(topic);
-                for (int queueId = 0; queueId < topic.readQueues(); queueId++) {
-                    if (offsets.get(key.group(), key.topic(), queueId) == OffsetTable.NONE) {
-                        target.commit(
-                                key.group(),
-                                key.topic(),
-                                queueId,
-                                queues.get(queueId).min());
-                    }
-                }
-            }
         }
     }
 }

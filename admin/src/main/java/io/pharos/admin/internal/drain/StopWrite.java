@@ -7,11 +7,13 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.WipeWritePermission;
 import io.pharos.protocol.route.Permission;
@@ -87,6 +89,12 @@ public final class StopWrite {
 
     /** Undoes a drain. Read-only topics and fences on single topics stay as they are. */
     public List<Outcome> resume() {
+        Roster roster = Roster.read(client);
+        if (roster.find(broker.name())
+                .filter(group -> group.state() == RosterEntry.State.RETIRED)
+                .isPresent()) {
+            roster.set(broker.name(), RosterEntry.State.MEMBER);
+        }
         // The broker goes first, so that no producer is routed to a broker that rejects it.
         int permission = broker.permission();
         // A needless update would raise the group's feature level, or be refused while a replica is too old.

@@ -19,7 +19,6 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
-import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -194,10 +193,7 @@ public final class GroupAdmin {
             return "deleted";
         }));
         if (outcomes.stream().allMatch(Outcome::ok)) {
-            outcomes.addAll(client.apply(client.nameServers(), address -> {
-                ownTopics.forEach(topic -> client.call(address, new DeleteTopic(topic, cluster)));
-                return "retry and dead-letter routes deleted";
-            }));
+            outcomes.addAll(discovery.deleteRoutes(cluster, ownTopics, "retry and dead-letter routes deleted"));
         }
         return outcomes;
     }

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.restart;
 import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.DrainPlan;
 import io.pharos.admin.internal.restart.Permits.Permit;
 import io.pharos.admin.internal.restart.RestartStatus.State;
@@ -30,7 +31,7 @@ public final class RollingRestart {
 
     private static final Duration LIFETIME = Duration.ofSeconds(30);
     private static final Duration RECENT = Duration.ofHours(6);
-    private static final String FENCE_REASON = DeadGroup.RESTART_FENCE;
+    private static final String FENCE_REASON = "restart";
 
     private final AdminClient client;
     private final Options options;
@@ -134,12 +135,11 @@ public final class RollingRestart {
         List<String> problems = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         for (DeadGroup dead : DeadGroup.find(
-                client,
-                cluster.views(),
+                Roster.read(client, cluster.views()),
                 cluster.replication()
                         .groupsWithUnregistered(client, cluster.views().values()))) {
             if (status.steps().stream().noneMatch(step -> step.server().group().equals(dead.name()))) {
-                (dead.controlled() && !dead.drained() ? problems : warnings)
+                (dead.controlled() && !dead.retired() ? problems : warnings)
                         .add(dead.name() + " would not be restarted: it " + dead.problem() + "; " + dead.remedy());
             }
         }

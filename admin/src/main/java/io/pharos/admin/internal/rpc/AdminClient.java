@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,7 @@ public final class AdminClient implements AutoCloseable {
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> new Thread(task, "admin-worker"));
     private final RemotingClient client;
     private final @Nullable StallDetector stalls;
+    private volatile Set<String> leftOut = Set.of();
 
     public AdminClient(AdminConfig config, Clock clock) {
         this(config, clock, null);
@@ -79,6 +81,15 @@ public final class AdminClient implements AutoCloseable {
 
     public List<String> nameServers() {
         return config.nameServers();
+    }
+
+    /** Names the broker groups whose absence fails no operation. */
+    public void leaveOut(Set<String> brokers) {
+        leftOut = Set.copyOf(brokers);
+    }
+
+    public boolean leavesOut(String broker) {
+        return leftOut.contains(broker);
     }
 
     public Clock clock() {
@@ -195,8 +206,7 @@ public final class AdminClient implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             throw AdminException.interrupted();
         } catch (ExecutionException failure) {
-            String cause = address + " ("
-                    + requireNonNullElse(failure.getCause(), failure).getMessage() + "); ";
+            String cause = address + " (" + reason(requireNonNullElse(failure.getCause(), failure)) + "); ";
             throw new AdminException(
                     AdminException.Kind.UNREACHABLE,
                     nameServers().contains(address)
@@ -205,6 +215,12 @@ public final class AdminClient implements AutoCloseable {
                             : "no response from broker " + cause
                                     + "check that it is running and reachable from this host");
         }
+    }
+
+    /** Netty's native transport describes a refused connection by its system call and error number. */
+    private static String reason(Throwable failure) {
+        return String.valueOf(failure.getMessage())
+                .replaceFirst("\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ", "");
     }
 
     @Override

@@ -18,16 +18,18 @@ import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.storage.ReserveTime;
-import io.pharos.protocol.namesrv.DeleteTopic;
+import io.pharos.protocol.internal.storage.StorageStatus;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, lists, describes, updates and deletes topics. */
@@ -116,16 +118,22 @@ public final class TopicAdmin {
                 .map(all -> List.copyOf(all.values()));
     }
 
-    /** Creates the topic where it is missing. Fails on a broker that has it with other settings. */
+    /** Creates the topic where it is missing, with the settings that it has elsewhere. Fails on a broker that has it with other settings. */
     public List<Outcome> create(Scope scope, String topic, TopicChange settings) {
         ResourceNames.checkTopic(topic);
-        TopicConfig wanted = settings.applyTo(defaults(topic));
+        TopicConfig fresh = settings.applyTo(defaults(topic));
         Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
         scope.requireOneCluster(tables);
+        Map<BrokerClient, TopicConfig> elsewhere = holders(scope, tables.value(), topic);
         return discovery.change(tables, (broker, topics) -> {
             TopicConfig existing = topics.get(topic);
-            if (existing == null) {
-                broker.putTopic(wanted);
+            if (existing == null || (TopicExtension.isMissing(topics, topic) && !elsewhere.isEmpty())) {
+                TopicConfig wanted = elsewhere.isEmpty() ? fresh : settings.applyTo(inherited(elsewhere, broker));
+                TopicExtension.extend(
+                        elsewhere.keySet(),
+                        broker,
+                        wanted,
+                        permission -> broker.putTopic(wanted.withPermission(permission)));
                 return "created with " + text(wanted) + retentionText(broker, wanted, settings);
             }
             TopicConfig changed = settings.applyTo(existing);
@@ -139,6 +147,58 @@ public final class TopicAdmin {
             }
             return "already exists with " + text(existing);
         });
+    }
+
+    /** The broker groups of the selected ones' clusters on which a topic is open. */
+    private Map<BrokerClient, TopicConfig> holders(
+            Scope scope, Map<BrokerClient, Map<String, TopicConfig>> selected, String topic) {
+        Set<String> clusters =
+                selected.keySet().stream().map(broker -> broker.ref().cluster()).collect(Collectors.toSet());
+        Map<BrokerClient, Map<String, TopicConfig>> tables = scope.brokers().isEmpty()
+                ? selected
+                : discovery
+                        .query(Scope.ALL, broker -> broker.topics(Set.of(topic)))
+                        .value();
+        Map<BrokerClient, TopicConfig> holders = new LinkedHashMap<>();
+        tables.forEach((broker, topics) -> {
+            if (clusters.contains(broker.ref().cluster()) && !TopicExtension.isMissing(topics, topic)) {
+                holders.put(broker, requireNonNull(topics.get(topic)));
+            }
+        });
+        return holders;
+    }
+
+    private static TopicConfig inherited(Map<BrokerClient, TopicConfig> holders, BrokerClient target) {
+        Map.Entry<BrokerClient, TopicConfig> first =
+                holders.entrySet().iterator().next();
+        return withoutInactiveRetention(first.getKey(), first.getValue(), target);
+    }
+
+    /** Removes a {@code reserve.time} that expires nothing on the source, and would on the target. */
+    public static TopicConfig withoutInactiveRetention(BrokerClient source, TopicConfig topic, BrokerClient target) {
+        if (ReserveTime.hoursOf(topic) == ReserveTime.DEFAULT) {
+            return topic;
+        }
+        long targetHours = StorageAdmin.read(target, null, 0)
+                .map(StorageStatus::retentionHours)
+                .orElse(0L);
+        Map<String, String> attributes = new TreeMap<>(topic.attributes());
+        if (StorageAdmin.wouldShortenRetention(source, topic, targetHours)) {
+            attributes.remove(ReserveTime.ATTRIBUTE);
+        }
+        return topic.withAttributes(attributes);
+    }
+
+    /** Whether a topic is marked as one whose producers choose queues by key. */
+    public static boolean isOrdered(TopicConfig topic) {
+        return topic.order() || "FIFO".equals(topic.attributes().get("message.type"));
+    }
+
+    /** Whether a change moves the keys of an ordered topic to other queues. */
+    public boolean movesKeys(Scope scope, String topic, TopicChange change) {
+        return locate(scope, topic).value().values().stream()
+                .anyMatch(current ->
+                        isOrdered(current) && change.applyTo(current).writeQueues() != current.writeQueues());
     }
 
     /** The settings of a new topic. */
@@ -224,7 +284,7 @@ public final class TopicAdmin {
     public List<Outcome> delete(@Nullable String cluster, String topic) {
         Scope scope = new Scope(cluster, List.of());
         Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
-        // Once the brokers have deleted it, a second run could not find the topic to remove a leftover route.
+        // A broker that missed the deletion would give its messages to the name's next owner.
         found.requireComplete();
         scope.requireOneCluster(found);
         List<Outcome> outcomes = new ArrayList<>(discovery.change(found, (broker, current) -> {
@@ -235,10 +295,7 @@ public final class TopicAdmin {
             return "deleted";
         }));
         if (outcomes.stream().allMatch(Outcome::ok)) {
-            outcomes.addAll(client.apply(client.nameServers(), address -> {
-                client.call(address, new DeleteTopic(topic, cluster));
-                return "route deleted";
-            }));
+            outcomes.addAll(discovery.deleteRoutes(cluster, List.of(topic), "route deleted"));
         }
         return outcomes;
     }

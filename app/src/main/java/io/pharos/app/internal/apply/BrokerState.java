@@ -2,22 +2,25 @@ package io.pharos.app.internal.apply;
 
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +35,14 @@ record BrokerState(
         Map<String, UserDetails> users,
         @Nullable Map<QuotaSubject, Quota> quotas) {
     /**
-     * Throws unless every broker responds, because a partial view would give a wrong file or plan. One name server is
+     * Throws unless every registered broker responds, because a partial view would give a wrong file or plan. One name server is
      * enough, because brokers register with all.
      */
     static List<BrokerState> read(AdminClient client, Scope scope) {
         Partial<Map<BrokerClient, BrokerState>> all = new Discovery(client).query(scope, BrokerState::of);
-        all.ignoring(client.nameServers()).requireComplete();
+        Stream<String> down = Roster.read(client).missing(scope).stream().map(RosterEntry::name);
+        all.ignoring(Stream.concat(client.nameServers().stream(), down).toList())
+                .requireComplete();
         scope.requireOneCluster(all);
         return List.copyOf(all.value().values());
     }
@@ -45,8 +50,8 @@ record BrokerState(
     /** A sentence for each group of these brokers' cluster that is down, and was not drained. */
     static List<String> missing(AdminClient client, List<BrokerState> present) {
         String cluster = present.isEmpty() ? null : present.get(0).broker.ref().cluster();
-        return DeadGroup.missedBy(client, new Scope(cluster, List.of())).stream()
-                .map(dead -> dead.name() + " " + dead.problem())
+        return Roster.read(client).failures(new Scope(cluster, List.of())).stream()
+                .map(Outcome::detail)
                 .toList();
     }
 

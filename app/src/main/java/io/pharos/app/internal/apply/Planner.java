@@ -1,6 +1,9 @@
 package io.pharos.app.internal.apply;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -8,6 +11,7 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.broker.topic.internal.TopicAttributes;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
@@ -48,7 +52,8 @@ final class Planner {
             file.groups().forEach((name, group) -> select(group).forEach(broker -> planGroup(broker, name, group)));
         }
         if (file.users() != null) {
-            changes.addAll(users.plan(brokers, file.users().values()));
+            users.plan(brokers, file.users().values())
+                    .forEach(change -> changes.add(change.action() == Change.Kind.CREATE ? change : revoking(change)));
         }
         if (file.quotas() != null) {
             file.quotas().values().forEach(limits -> brokers.forEach(broker -> planQuota(broker, limits)));
@@ -84,13 +89,24 @@ final class Planner {
                             () -> broker.broker().call(new DeleteQuota(subject, Set.of())))));
             unlisted(file.users(), List.of(broker), BrokerState::users)
                     .filter(user -> !user.equals(caller))
-                    .forEach(user -> deletions.add(deletion(
+                    .forEach(user -> deletions.add(revoking(deletion(
                             "user " + user,
                             broker.name(),
                             "",
-                            () -> broker.broker().call(UserRequest.of(UserRequest.Kind.DELETE, user)))));
+                            () -> broker.broker().call(UserRequest.of(UserRequest.Kind.DELETE, user))))));
         }
         return deletions;
+    }
+
+    /** Records that the retired broker groups miss a change of a user. */
+    private Change revoking(Change change) {
+        return new Change(
+                change.action(), change.subject(), change.broker(), change.detail(), change.destructive(), () -> {
+                    Roster.read(client)
+                            .markOutdated(
+                                    new Scope(brokers.get(0).broker().ref().cluster(), List.of()));
+                    change.apply().run();
+                });
     }
 
     private static <K extends Comparable<K>> Stream<K> unlisted(
@@ -177,8 +193,22 @@ final class Planner {
                 broker,
                 existing == null ? Map.of() : TopicSettings.describe(existing),
                 TopicSettings.describe(after),
-                existing != null && hidesMessages(broker, existing, after),
-                () -> broker.broker().call(new CreateTopic(request, ResourceNames.TEMPLATE_TOPIC, null)));
+                existing != null && needsConfirmation(broker, existing, after),
+                () -> putTopic(broker, request));
+    }
+
+    private void putTopic(BrokerState broker, TopicConfig request) {
+        List<BrokerClient> holders = brokers.stream()
+                .filter(other -> TopicExtension.isMissing(broker.topics(), request.name())
+                        && !TopicExtension.isMissing(other.topics(), request.name()))
+                .map(BrokerState::broker)
+                .toList();
+        TopicExtension.extend(
+                holders,
+                broker.broker(),
+                request,
+                permission -> broker.broker()
+                        .call(new CreateTopic(request.withPermission(permission), ResourceNames.TEMPLATE_TOPIC, null)));
     }
 
     /** The broker is asked for the attributes of its features only if the built-in ones do not suffice. */
@@ -200,9 +230,10 @@ final class Planner {
         return edits;
     }
 
-    private static boolean hidesMessages(BrokerState broker, TopicConfig before, TopicConfig after) {
+    private static boolean needsConfirmation(BrokerState broker, TopicConfig before, TopicConfig after) {
         long hours = ReserveTime.hoursOf(after);
         return after.readQueues() < before.readQueues()
+                || (TopicAdmin.isOrdered(before) && after.writeQueues() != before.writeQueues())
                 || (hours != ReserveTime.hoursOf(before)
                         && RetentionPreview.of(broker.broker(), before, hours)
                                 .filter(RetentionPreview::losesMessages)

@@ -3,8 +3,6 @@ package io.pharos.app.internal.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.pharos.admin.internal.cluster.DeadGroup;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -14,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -62,21 +59,15 @@ public abstract class ClientCommand implements Callable<Integer> {
     boolean help;
 
     private @Nullable AdminClient admin;
-    private boolean checkedDeadGroups;
 
     @Override
     public final Integer call() throws InterruptedException {
         try {
             rejectOptionsBeforeVerb();
-            int code = run();
-            warnOfDeadGroupsInScope();
-            return code;
+            return run();
         } catch (AdminException failure) {
             if (failure.kind() == AdminException.Kind.INVALID) {
                 throw usage(failure.getMessage());
-            }
-            if (failure.kind() == AdminException.Kind.NOT_FOUND) {
-                warnOfDeadGroupsInScope();
             }
             return fail(failure.getMessage());
         } catch (IOException failure) {
@@ -114,32 +105,6 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     protected final CommandLine commandLine() {
         return requireNonNull(spec).commandLine();
-    }
-
-    /** Names the broker groups that a command cannot reach, because no name server lists them any more. */
-    protected final void warnOfDeadGroups(Scope scope) {
-        checkedDeadGroups = true;
-        DeadGroup.possiblyMissedBy(admin(), scope)
-                .forEach(dead ->
-                        output().notice("warning: this command misses " + dead.name() + ", which " + dead.problem()));
-    }
-
-    /** Leaves out the warning of dead groups, for a command that concerns no broker this time. */
-    protected final void ignoreDeadGroups() {
-        checkedDeadGroups = true;
-    }
-
-    /** Covers every command with {@link ScopeOptions} that has not warned earlier, such as before a confirmation. */
-    private void warnOfDeadGroupsInScope() {
-        if (admin != null && !checkedDeadGroups) {
-            scopesOf(requireNonNull(spec)).findFirst().ifPresent(this::warnOfDeadGroups);
-        }
-    }
-
-    private static Stream<Scope> scopesOf(CommandSpec command) {
-        return command.userObject() instanceof ScopeOptions options
-                ? Stream.of(options.get())
-                : command.mixins().values().stream().flatMap(ClientCommand::scopesOf);
     }
 
     /** Asks a question on the terminal. Anything but a yes is a no. */

@@ -4,7 +4,6 @@ import io.pharos.admin.internal.cluster.ClusterAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
@@ -20,10 +19,7 @@ import picocli.CommandLine.Command;
 public final class ClusterCommand extends ClientCommand {
     @Override
     protected int run() {
-        return output().report("cluster", new ClusterAdmin(admin()).overview(), overview -> {
-            print(overview);
-            warnOfDeadGroups(Scope.ALL);
-        });
+        return output().report("cluster", new ClusterAdmin(admin()).overview(), this::print);
     }
 
     private void print(ClusterAdmin.Overview overview) {

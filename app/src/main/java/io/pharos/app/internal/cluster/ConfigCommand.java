@@ -52,9 +52,6 @@ public final class ConfigCommand extends CommandGroup {
         @Override
         protected int run() {
             ConfigAdmin configs = new ConfigAdmin(admin());
-            if (servers.nameServers) {
-                ignoreDeadGroups();
-            }
             return output().report(
                             "servers",
                             servers.areNameServers()
@@ -86,11 +83,6 @@ public final class ConfigCommand extends CommandGroup {
             Scope scope = servers.scope.get();
             Partial<List<KeyValues>> current =
                     nameServers ? configs.ofNameServers(changes.keySet()) : configs.ofBrokers(scope, changes.keySet());
-            if (!nameServers) {
-                warnOfDeadGroups(scope);
-            } else {
-                ignoreDeadGroups();
-            }
             confirm("set " + changes + " on "
                     + current.value().stream().map(KeyValues::server).toList());
             return output().outcomes(

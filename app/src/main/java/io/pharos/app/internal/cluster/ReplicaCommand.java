@@ -1,8 +1,10 @@
 package io.pharos.app.internal.cluster;
 
 import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.restart.ReplicaCommands;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,10 @@ public final class ReplicaCommand extends CommandGroup {
             if (replica == null) {
                 confirm("forget " + broker + ", and which of its replicas have all its messages");
                 admin.removeGroup(addresses, broker);
+                Roster roster = Roster.read(admin());
+                if (roster.isMember(broker)) {
+                    roster.set(broker, RosterEntry.State.RETIRED);
+                }
             } else {
                 admin.remove(addresses, broker, replica);
             }

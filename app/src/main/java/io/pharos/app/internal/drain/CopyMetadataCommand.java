@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.drain.MetadataCopy;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.internal.cli.Output;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,32 +30,34 @@ public final class CopyMetadataCommand extends ClientCommand {
     protected int run() {
         Discovery discovery = new Discovery(admin());
         return output().report(
-                        "copied", MetadataCopy.copy(discovery.broker(from), discovery.broker(to), dryRun), copied -> {
-                            String action = dryRun ? " to create on " : " created on ";
-                            output().line("Topics" + action + to + ": " + names(copied.topics()));
-                            output().line("Groups" + action + to + ": " + names(copied.groups()));
-                            if (!copied.users().isEmpty()) {
-                                output().line("Users" + action + to + ": " + names(copied.users()));
-                            }
-                            if (!copied.differingUsers().isEmpty()) {
-                                output().line("Users that keep their own secrets and rights there: "
-                                        + names(copied.differingUsers()));
-                            }
-                            if (!copied.quotas().isEmpty()) {
-                                output().line("Quotas" + action + to + ": " + names(copied.quotas()));
-                            }
-                            if (!copied.retentionNotCopied().isEmpty()) {
-                                output().line("Topics whose reserve.time is left out, because it expires nothing on "
-                                        + from + " and would on " + to + ": " + names(copied.retentionNotCopied()));
-                            }
-                            if (!copied.differingTopics().isEmpty()) {
-                                output().line("Topics that keep their own settings there: "
-                                        + names(copied.differingTopics()));
-                            }
-                        });
+                        "copied",
+                        MetadataCopy.copy(discovery.broker(from), discovery.broker(to), dryRun),
+                        copied -> print(output(), copied, to, dryRun));
     }
 
-    private static String names(List<String> names) {
+    static void print(Output output, MetadataCopy.Copied copied, String to, boolean dryRun) {
+        String action = dryRun ? " to create on " : " created on ";
+        output.line("Topics" + action + to + ": " + names(copied.topics()));
+        output.line("Groups" + action + to + ": " + names(copied.groups()));
+        if (!copied.users().isEmpty()) {
+            output.line("Users" + action + to + ": " + names(copied.users()));
+        }
+        if (!copied.differingUsers().isEmpty()) {
+            output.line("Users that keep their own secrets and rights there: " + names(copied.differingUsers()));
+        }
+        if (!copied.quotas().isEmpty()) {
+            output.line("Quotas" + action + to + ": " + names(copied.quotas()));
+        }
+        if (!copied.retentionNotCopied().isEmpty()) {
+            output.line("Topics whose reserve.time is left out, because it expires nothing at the source and would on "
+                    + to + ": " + names(copied.retentionNotCopied()));
+        }
+        if (!copied.differingTopics().isEmpty()) {
+            output.line("Topics that keep their own settings there: " + names(copied.differingTopics()));
+        }
+    }
+
+    static String names(List<String> names) {
         return names.isEmpty() ? "none" : Examples.of(names, MAX_NAMES);
     }
 }

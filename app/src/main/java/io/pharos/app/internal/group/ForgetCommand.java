@@ -1,6 +1,5 @@
 package io.pharos.app.internal.group;
 
-import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.group.TopicForgetting;
 import io.pharos.app.internal.cli.RepairCommand;
@@ -29,8 +28,6 @@ final class ForgetCommand extends RepairCommand {
 
     @Override
     protected int run() throws IOException {
-        DeadGroup.requireNone(admin(), scope.get());
-        warnOfDeadGroups(scope.get());
         TopicForgetting forgetting = new TopicForgetting(admin(), scope.get(), new GroupTopic(group, topic));
         return repair(
                 forgetting,

@@ -50,7 +50,6 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            warnOfDeadGroups(scope.get());
             return output().report("groups", new GroupAdmin(admin()).list(scope.get(), all), groups -> {
                 Table table = new Table("GROUP", "MEMBERS", "LAG", "FINDINGS", "TOPICS");
                 groups.forEach(group ->
@@ -70,7 +69,6 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            warnOfDeadGroups(scope.get());
             return output().report("group", QueueAges.describe(admin(), scope.get(), name), this::print);
         }
 
@@ -129,7 +127,6 @@ public final class GroupCommand extends CommandGroup {
     static final class Create extends Change {
         @Override
         protected int run() {
-            warnOfDeadGroups(scope.get());
             return output().outcomes(new GroupAdmin(admin()).create(scope.get(), name, maxRetries, attributes));
         }
     }
@@ -143,7 +140,6 @@ public final class GroupCommand extends CommandGroup {
             if (maxRetries == null && attributes.isEmpty()) {
                 throw usage("give --max-retries or --attribute");
             }
-            warnOfDeadGroups(scope.get());
             return output().outcomes(new GroupAdmin(admin()).update(scope.get(), name, maxRetries, attributes));
         }
     }
@@ -169,7 +165,6 @@ public final class GroupCommand extends CommandGroup {
             GroupAdmin groups = new GroupAdmin(admin());
             Long lag =
                     groups.describe(new Scope(cluster, List.of()), name).value().lag();
-            warnOfDeadGroups(new Scope(cluster, List.of()));
             confirm("delete group " + name + " (lag " + Objects.toString(lag, "unknown")
                     + ") with its offsets, retries and dead letters"
                     + (keepRights ? "" : ", its quota, and users' rights on it"));

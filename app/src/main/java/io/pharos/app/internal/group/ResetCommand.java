@@ -67,7 +67,6 @@ final class ResetCommand extends DestructiveCommand {
                 topic,
                 time,
                 queueId == null ? null : new OffsetReset.OneQueue(queueId, offset));
-        warnOfDeadGroups(scope.get());
         List<OffsetReset.Move> moves = reset.preview();
         if (dryRun) {
             return output().report("preview", new Partial<>(moves, List.of()), all -> print(all, time));

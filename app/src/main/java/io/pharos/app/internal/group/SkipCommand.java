@@ -47,7 +47,6 @@ final class SkipCommand extends RepairCommand {
 
     @Override
     protected int run() throws IOException {
-        warnOfDeadGroups(scope.get());
         MessageSkip skip = new MessageSkip(admin(), scope.get(), new GroupTopic(group, topic), queueId, offset);
         SkipMessage.Skipped message = skip.message();
         String summary = "This message, stored at " + Times.describe(Instant.ofEpochMilli(message.storeMillis()))

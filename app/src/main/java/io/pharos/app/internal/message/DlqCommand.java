@@ -1,6 +1,5 @@
 package io.pharos.app.internal.message;
 
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.message.DeadLetterDrop;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -34,7 +33,6 @@ public final class DlqCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            warnOfDeadGroups(Scope.ALL);
             DeadLetters deadLetters = new DeadLetters(admin());
             if (group != null) {
                 return output().report(
@@ -65,7 +63,6 @@ public final class DlqCommand extends CommandGroup {
 
         @Override
         protected int run() throws IOException {
-            warnOfDeadGroups(Scope.ALL);
             DeadLetterDrop drop = new DeadLetterDrop(admin(), group, ids);
             return repair(
                     drop,
@@ -90,7 +87,6 @@ public final class DlqCommand extends CommandGroup {
 
         @Override
         protected int run() throws IOException {
-            warnOfDeadGroups(Scope.ALL);
             DeadLetters deadLetters = new DeadLetters(admin(), allGroups);
             deadLetters.requireGroup(group);
             confirm("resend " + (id == null ? "all pending dead letters" : "dead letter " + id) + " to group " + group);

@@ -1,6 +1,5 @@
 package io.pharos.app.internal.message;
 
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.message.TimerAdmin;
@@ -70,7 +69,6 @@ public final class MessageCommand extends CommandGroup {
                     MessageText.table(output(), messages, limit);
                 }
             });
-            warnOfDeadGroups(Scope.ALL);
             return code == DONE && found.value().isEmpty() ? fail("no matching message in topic " + topic) : code;
         }
 

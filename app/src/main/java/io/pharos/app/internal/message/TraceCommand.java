@@ -1,6 +1,5 @@
 package io.pharos.app.internal.message;
 
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.message.MessageTrace;
 import io.pharos.admin.internal.message.MessageTracer;
 import io.pharos.admin.internal.rpc.Partial;
@@ -40,7 +39,6 @@ final class TraceCommand extends ClientCommand {
             throw usage("give either --id or --key");
         }
         Partial<List<MessageTrace>> found = new MessageTracer(admin(), traceTopic).trace(topic, sought, id != null);
-        warnOfDeadGroups(Scope.ALL);
         int code = output().report("traces", found, traces -> traces.forEach(this::print));
         return code == DONE
                         && found.value().stream().allMatch(trace -> trace.id().isEmpty())

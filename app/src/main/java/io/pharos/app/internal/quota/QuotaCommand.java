@@ -154,7 +154,6 @@ public final class QuotaCommand extends CommandGroup {
         @Override
         protected int run() {
             Quota quota = QuotaAdmin.validated(() -> new Quota(subject.get(), limits));
-            warnOfDeadGroups(scope.get());
             return output().outcomes(new QuotaAdmin(admin()).set(scope.get(), quota));
         }
     }
@@ -214,7 +213,6 @@ public final class QuotaCommand extends CommandGroup {
         @Override
         protected int run() {
             Set<Limit> limits = names.stream().map(this::limit).collect(Collectors.toSet());
-            warnOfDeadGroups(scope.get());
             return output().outcomes(new QuotaAdmin(admin()).delete(scope.get(), subject.get(), limits));
         }
 

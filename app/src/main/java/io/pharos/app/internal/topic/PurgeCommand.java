@@ -1,6 +1,5 @@
 package io.pharos.app.internal.topic;
 
-import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.app.internal.cli.RepairCommand;
 import io.pharos.app.internal.cli.ScopeOptions;
@@ -32,8 +31,6 @@ final class PurgeCommand extends RepairCommand {
 
     @Override
     protected int run() throws IOException {
-        DeadGroup.requireNone(admin(), scope.get());
-        warnOfDeadGroups(scope.get());
         TopicPurge purge = new TopicPurge(admin(), scope.get(), topic, before);
         String which = before == null ? "" : " stored before " + Times.describe(before);
         return repair(

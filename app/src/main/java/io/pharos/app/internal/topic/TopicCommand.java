@@ -48,7 +48,6 @@ public final class TopicCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            warnOfDeadGroups(scope.get());
             return output().outcomes(new TopicAdmin(admin()).create(scope.get(), topic, settings.get()));
         }
     }
@@ -143,6 +142,10 @@ public final class TopicCommand extends CommandGroup {
             if (topics.removesReadQueues(scope.get(), topic, change)) {
                 risks.add("remove read queues of " + topic + ", which hides their messages from consumers");
             }
+            if (topics.movesKeys(scope.get(), topic, change)) {
+                risks.add("change the queues of " + topic
+                        + ", which moves its keys, so that newer messages can overtake older ones");
+            }
             List<RetentionPreview> losses = topics.retentionLosses(scope.get(), topic, change);
             if (!losses.isEmpty()) {
                 losses.forEach(preview -> preview.describe().forEach(output()::line));
@@ -151,7 +154,6 @@ public final class TopicCommand extends CommandGroup {
             if (!risks.isEmpty()) {
                 confirm(String.join(", and ", risks));
             }
-            warnOfDeadGroups(scope.get());
             return output().outcomes(topics.update(scope.get(), topic, change));
         }
     }
@@ -177,7 +179,6 @@ public final class TopicCommand extends CommandGroup {
             TopicAdmin topics = new TopicAdmin(admin());
             Set<BrokerClient> brokers =
                     topics.locate(new Scope(cluster, List.of()), topic).value().keySet();
-            warnOfDeadGroups(new Scope(cluster, List.of()));
             confirm("delete topic " + topic + " and its messages on " + brokers
                     + (keepRights ? "" : ", with its quota and users' rights on it"));
             return output().outcomes(

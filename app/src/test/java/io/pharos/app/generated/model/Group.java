@@ -260,6 +260,13 @@ public final class Group {
         return queue.at(offset);
     }
 
+    /** A group that runs, or has offsets in a topic, gets offsets in the queues of a broker group that is added. */
+    public void extended(Topic topic, List<Queue> added, long now) {
+        if (!members.isEmpty() || topic.queues().stream().anyMatch(positions::containsKey)) {
+            added.forEach(queue -> positionOrFirst(queue, now));
+        }
+    }
+
     /** The group is new to a topic again. */
     public void forget(Topic topic) {
         topic.queues().forEach(positions::remove);

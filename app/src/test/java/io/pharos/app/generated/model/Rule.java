@@ -24,6 +24,7 @@ public enum Rule {
     REPAIR("A repair does what its preview has shown, and nothing else.", "operations/repairs.md"),
     LAG("A group's offsets and lag show what it is owed.", "start/concepts.md"),
     TOPIC("A topic's description and route show its settings and messages.", "start/cli.md"),
+    MEMBERS("A command reports each broker group that it has missed.", "cluster/nameserver.md"),
     LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
     PRIORITY("A pop is filled from the highest priority down.", "applications/priorities.md"),
     FILTER("A filter selects exactly the messages that match it.", "applications/filters.md"),

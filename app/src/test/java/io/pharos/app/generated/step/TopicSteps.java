@@ -3,12 +3,14 @@ package io.pharos.app.generated.step;
 import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.model.Topic;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.message.TopicType;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -60,7 +62,9 @@ public final class TopicSteps {
 
         @Override
         public void run(World world) {
-            World.succeed(new TopicAdmin(world.admin()).create(Scope.ALL, topic, optionsOf(settings)));
+            List<Outcome> outcomes = new TopicAdmin(world.admin()).create(Scope.ALL, topic, optionsOf(settings));
+            World.succeed(outcomes);
+            world.checkMissed(outcomes);
             world.model.createTopic(topic, settings, world.cluster.running());
         }
     }
@@ -85,7 +89,13 @@ public final class TopicSteps {
             TopicChange options =
                     withOptions ? optionsOf(extended.settings()) : new TopicChange(null, null, null, null, Map.of());
             World.succeed(new TopicAdmin(world.admin()).create(Scope.ALL, topic, options));
-            world.cluster.brokers().forEach(broker -> extended.extendTo(broker, world.model.now()));
+            long now = world.model.now();
+            for (String broker : world.cluster.brokers()) {
+                if (!extended.brokers().contains(broker)) {
+                    extended.extendTo(broker, now);
+                    world.model.groups().forEach(group -> group.extended(extended, extended.queuesOn(broker), now));
+                }
+            }
             new ViewSteps.DescribeTopic(topic).run(world);
         }
     }
@@ -127,7 +137,7 @@ public final class TopicSteps {
         }
     }
 
-    /** {@code pharos topic delete}. While a broker group is down, it may be refused, and then has no effect. */
+    /** {@code pharos topic delete}. While a broker group is down, it is refused, and has no effect. */
     public record DeleteTopic(String topic) implements Step {
         @Override
         public String sentence() {
@@ -143,6 +153,7 @@ public final class TopicSteps {
         public void run(World world) {
             try {
                 World.succeed(NameCleanup.deleteTopic(world.admin(), null, topic));
+                Rule.MEMBERS.check(world.areAllUp(), () -> "the deletion was not refused");
                 world.model.deleteTopic(topic);
             } catch (AdminException refused) {
                 Rule.REQUEST.check(!world.areAllUp(), refused::getMessage);

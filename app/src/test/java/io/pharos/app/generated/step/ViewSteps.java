@@ -13,6 +13,7 @@ import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.message.TransactionAdmin;
+import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.generated.client.Messages;
 import io.pharos.app.generated.cluster.Settings;
@@ -81,7 +82,9 @@ public final class ViewSteps {
                     ? List.of()
                     : expected.brokers().stream().filter(world::isUp).toList();
             TopicAdmin admin = new TopicAdmin(world.admin());
-            List<String> listed = World.complete(admin.list(Scope.ALL, false)).stream()
+            Partial<List<TopicAdmin.Summary>> summaries = admin.list(Scope.ALL, false);
+            world.checkMissed(summaries.failures());
+            List<String> listed = World.complete(summaries).stream()
                     .filter(summary -> summary.name().equals(topic))
                     .flatMap(summary -> summary.brokers().stream())
                     .toList();

@@ -119,14 +119,28 @@ public final class World implements AutoCloseable {
         return cluster.admin();
     }
 
-    /** Checks the result of an operator's command. */
-    static void succeed(List<Outcome> outcomes) {
-        Rule.REQUEST.check(outcomes.stream().allMatch(Outcome::ok), () -> "the command failed: " + outcomes);
+    /** Checks that a command has reported the broker groups that are down, and no others. */
+    void checkMissed(List<Outcome> outcomes) {
+        Rule.MEMBERS.expect(
+                "the groups that were missed",
+                outcomes.stream().filter(World::isMiss).map(Outcome::target).toList(),
+                cluster.brokers().stream().filter(broker -> !isUp(broker)).toList());
     }
 
-    /** The value of an operator's query, which all servers must have answered. */
+    private static boolean isMiss(Outcome outcome) {
+        return !outcome.ok() && outcome.detail().contains("has no registered replica");
+    }
+
+    /** Checks the result of an operator's command on the broker groups that run. */
+    static void succeed(List<Outcome> outcomes) {
+        Rule.REQUEST.check(
+                outcomes.stream().allMatch(outcome -> outcome.ok() || isMiss(outcome)),
+                () -> "the command failed: " + outcomes);
+    }
+
+    /** The value of an operator's query, which all running servers must have answered. */
     static <T> T complete(Partial<T> result) {
-        result.requireComplete();
+        succeed(result.failures());
         return result.value();
     }
 

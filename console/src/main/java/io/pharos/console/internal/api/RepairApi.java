@@ -1,7 +1,6 @@
 package io.pharos.console.internal.api;
 
 import io.javalin.http.HandlerType;
-import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.cluster.Scope;
@@ -51,11 +50,8 @@ final class RepairApi {
         return Routes.report("preview", new Partial<>(repair.preview(), List.of()));
     }
 
-    /** All brokers of the input's cluster, none of which may be down. */
-    private Scope wholeCluster(Input input) {
-        Scope scope = new Scope(input.text("cluster"), List.of());
-        DeadGroup.requireNone(writer, scope);
-        return scope;
+    private static Scope wholeCluster(Input input) {
+        return new Scope(input.text("cluster"), List.of());
     }
 
     private TopicPurge purge(Input input) {

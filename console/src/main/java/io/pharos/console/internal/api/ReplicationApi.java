@@ -3,14 +3,15 @@ package io.pharos.console.internal.api;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.MirrorSummary;
 import io.pharos.admin.internal.restart.RestartStatus;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.console.internal.http.Routes;
 import io.pharos.protocol.route.ClusterInfo;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,8 @@ final class ReplicationApi {
     }
 
     private View read() {
-        Collection<ClusterInfo> views = new Discovery(client).views().value().values();
-        ReplicaGroups replication = ReplicaGroups.read(client, views, Set.of());
+        Map<String, ClusterInfo> views = new Discovery(client).views().value();
+        ReplicaGroups replication = ReplicaGroups.read(Roster.read(client, views), views.values(), Set.of());
         RestartStatus restart = views.size() > client.nameServers().size() / 2
                 ? RestartStatus.read(client).orElse(null)
                 : null;

@@ -2,7 +2,7 @@ package io.pharos.console.internal.api;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.pharos.admin.internal.cluster.DeadGroup;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.doctor.Doctor;
@@ -33,7 +33,7 @@ final class Snapshots {
     final Snapshot<Partial<List<GroupAdmin.Summary>>> userGroups;
     final Snapshot<List<Finding>> findings;
 
-    /** The broker groups that are down and not drained. No route has them, so no other read fails for them. */
+    /** The members that are down. */
     final Snapshot<List<Outcome>> deadGroups;
 
     private final AdminClient client;
@@ -49,12 +49,7 @@ final class Snapshots {
         userGroups = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new GroupAdmin(client).list(Scope.ALL, false));
         findings = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new Doctor(client).examine());
         deadGroups = new Snapshot<>(
-                client.clock(),
-                MAX_AGE,
-                () -> DeadGroup.possiblyMissedBy(client, Scope.ALL).stream()
-                        .map(dead -> new Outcome(
-                                dead.name(), false, dead.name() + " " + dead.problem() + "; changes do not reach it"))
-                        .toList());
+                client.clock(), MAX_AGE, () -> Roster.read(client).failures(Scope.ALL));
     }
 
     Partial<List<GroupAdmin.Summary>> groups(Set<String> names) {

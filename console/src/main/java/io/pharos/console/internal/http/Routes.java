@@ -104,6 +104,7 @@ public final class Routes {
             all.put(
                     "failures",
                     Stream.<Object>concat(missing.get().stream(), failures.stream())
+                            .distinct()
                             .toList());
             return all;
         }

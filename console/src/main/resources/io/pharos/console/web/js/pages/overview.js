@@ -8,10 +8,10 @@ import { Chart } from "../ui/chart.js";
 import { icon } from "../ui/icons.js";
 import { badge, card, page, stats } from "../ui/parts.js";
 import { emptyState, errorState, loaded, loading } from "../ui/states.js";
-import { masterOf, topology } from "./topology.js";
+import { topology } from "./topology.js";
 
 const MAX_FINDINGS = 100;
-const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable"];
+const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable", "duplicate_broker"];
 const GROUP_CHECKS = ["duplicate_client_id", "mixed_subscriptions", "stuck_queue"];
 
 /** @returns {Record<string, string>} */
@@ -33,6 +33,8 @@ const checkNames = () => ({
     mirror: t("Second region"),
     access: t("Access control"),
     quotas_differ: t("Quotas differ"),
+    drift: t("Broker groups differ"),
+    duplicate_broker: t("Duplicate broker name"),
     not_checked: t("Not checked"),
 });
 
@@ -52,6 +54,15 @@ function findingItem({ check, subject, problem, remedy }) {
             el("p.muted", t("Remedy: {0}", remedy)),
         ),
     );
+}
+
+/** @param {Api.Broker[]} brokers */
+function failingGroups(brokers) {
+    const failing = brokers.filter(({ sendProblem }) => sendProblem);
+    const items = failing.map(({ name, sendProblem }) =>
+        el("li.finding.bad", icon("warning"), el("div.grow", el("strong", name), " · ", sendProblem)),
+    );
+    return failing.length > 0 && card(t("Sends fail"), null, el("ul.findings", { role: "alert" }, items));
 }
 
 function Doctor() {
@@ -100,14 +111,16 @@ export function Overview() {
     /** @param {Api.Cluster} data */
     const content = ({ cluster }) => {
         const nameServers = cluster.nameServers.filter((server) => server.brokers !== null).length;
-        const brokers = cluster.brokers.filter((broker) => masterOf(broker)?.stats).length;
+        const replicas = cluster.brokers.flatMap((broker) => broker.replicas);
+        const brokers = replicas.filter((replica) => replica.stats).length;
         return [
+            failingGroups(cluster.brokers),
             stats([
                 [t("Name servers online"), nameServers, `/ ${cluster.nameServers.length}`],
                 [
                     t("Brokers online"),
                     count(nameServers > 0 ? brokers : null),
-                    nameServers > 0 && `/ ${cluster.brokers.length}`,
+                    nameServers > 0 && `/ ${replicas.length}`,
                 ],
                 [t("Produced"), count(latest?.inPerSecond), t("msg/s")],
                 [t("Consumed"), count(latest?.outPerSecond), t("msg/s")],

@@ -14,6 +14,7 @@ export function brokerStatus(broker) {
     const master = masterOf(broker);
     if (!master) return badge("bad", t("No master"));
     if (!master.stats) return badge("bad", t("No response"));
+    if (broker.sendProblem) return badge("bad", t("Sends fail"));
     return broker.writesStopped ? badge("warn", t("Writes stopped")) : badge("ok", t("Writable"));
 }
 
@@ -57,7 +58,7 @@ function brokerGroup(broker) {
     const fences = new Set(broker.fences.map(({ topic, reason }) => (topic ? `${topic}: ${reason}` : reason)));
     return el(
         "li.broker-group",
-        { class: masterOf(broker)?.stats ? broker.writesStopped && "stopped" : "down" },
+        { class: broker.sendProblem ? "down" : broker.writesStopped && "stopped" },
         el(
             "div.broker-title",
             el("a.name.grow", { href: path`/brokers/${broker.name}`, title: broker.cluster }, broker.name),

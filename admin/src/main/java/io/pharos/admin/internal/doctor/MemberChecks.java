@@ -1,0 +1,128 @@
+package io.pharos.admin.internal.doctor;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.doctor.Finding.Check;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** Finds broker groups that differ from each other, or from what the roster has recorded. */
+final class MemberChecks {
+    private static final int MAX_FINDINGS = 20;
+    private static final int MAX_BROKERS = 5;
+
+    private MemberChecks() {}
+
+    /** Skips brokers that cannot be queried, which other checks report. */
+    static List<Finding> examine(AdminClient client, Roster roster, List<BrokerClient> brokers) {
+        List<Finding> findings = new ArrayList<>();
+        roster.duplicates()
+                .forEach(pair -> findings.add(new Finding(
+                        Check.DUPLICATE_BROKER,
+                        pair.name(),
+                        "the brokers at " + pair.address() + " and " + pair.otherAddress()
+                                + " both have this name and id " + pair.id()
+                                + ", so the routes alternate between their stores",
+                        "give one of them another brokerName, and restart it")));
+        roster.groups().values().stream()
+                .filter(group -> group.state() == RosterEntry.State.OUTDATED
+                        && roster.registered().contains(group.name()))
+                .forEach(group -> findings.add(new Finding(
+                        Check.DRIFT,
+                        group.name(),
+                        "is registered, although it has missed a deletion or a change of rights",
+                        "stop it and start it with an empty directory, or run 'pharos broker add " + group.name()
+                                + " --keep-data'")));
+        findings.addAll(drift(client, brokers, "topic", MemberChecks::topicsOf));
+        findings.addAll(drift(client, brokers, "group", MemberChecks::groupsOf));
+        return findings;
+    }
+
+    /** The number of queues is left out, because it may differ on purpose. */
+    private static Map<String, Map<String, String>> topicsOf(BrokerClient broker) {
+        Map<String, Map<String, String>> topics = new TreeMap<>();
+        for (TopicConfig topic : broker.topics().values()) {
+            if (ResourceNames.isUserTopic(topic.name(), broker.ref())) {
+                Map<String, String> settings = new TreeMap<>(topic.attributes());
+                settings.put("permission", Permissions.format(topic.permission()));
+                settings.put("ordered", Boolean.toString(topic.order()));
+                topics.put(topic.name(), settings);
+            }
+        }
+        return topics;
+    }
+
+    private static Map<String, Map<String, String>> groupsOf(BrokerClient broker) {
+        Map<String, Map<String, String>> groups = new TreeMap<>();
+        broker.groups().forEach((name, group) -> {
+            if (!ResourceNames.isSystemGroup(name)) {
+                groups.put(name, settingsOf(group));
+            }
+        });
+        return groups;
+    }
+
+    private static Map<String, String> settingsOf(GroupConfig group) {
+        Map<String, String> settings = new TreeMap<>(group.attributes());
+        settings.put("retries", Integer.toString(group.retryMaxTimes()));
+        return settings;
+    }
+
+    private static List<Finding> drift(
+            AdminClient client,
+            List<BrokerClient> brokers,
+            String type,
+            Function<BrokerClient, Map<String, Map<String, String>>> table) {
+        // By cluster, name and broker.
+        Map<String, Map<String, Map<String, Map<String, String>>>> clusters = new TreeMap<>();
+        client.gather(brokers.size() > 1 ? brokers : List.<BrokerClient>of(), table)
+                .value()
+                .forEach((broker, entries) -> entries.forEach((name, settings) -> clusters.computeIfAbsent(
+                                broker.ref().cluster(), first -> new TreeMap<>())
+                        .computeIfAbsent(name, first -> new TreeMap<>())
+                        .put(broker.name(), settings)));
+        List<Finding> findings = new ArrayList<>();
+        clusters.values()
+                .forEach(names -> names.forEach((name, byBroker) -> {
+                    List<String> differences = differences(byBroker);
+                    if (!differences.isEmpty() && findings.size() < MAX_FINDINGS) {
+                        findings.add(new Finding(
+                                Check.DRIFT,
+                                name,
+                                "the " + type + " differs between broker groups: " + String.join("; ", differences),
+                                "run 'pharos " + type + " update " + name + "' with the right settings"));
+                    }
+                }));
+        return findings;
+    }
+
+    private static List<String> differences(Map<String, Map<String, String>> byBroker) {
+        Set<String> keys = new TreeSet<>();
+        byBroker.values().forEach(settings -> keys.addAll(settings.keySet()));
+        List<String> differences = new ArrayList<>();
+        for (String key : keys) {
+            Map<String, List<String>> byValue = new TreeMap<>();
+            byBroker.forEach((broker, settings) -> byValue.computeIfAbsent(
+                            settings.getOrDefault(key, "not set"), first -> new ArrayList<>())
+                    .add(broker));
+            if (byValue.size() > 1) {
+                List<String> values = new ArrayList<>();
+                byValue.forEach((value, names) -> values.add(value + " on " + Examples.of(names, MAX_BROKERS)));
+                differences.add(key + " is " + String.join(" and ", values));
+            }
+        }
+        return differences;
+    }
+}

@@ -1,0 +1,110 @@
+package io.pharos.admin.internal.topic;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.OffsetTable;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.GroupForbidden;
+import io.pharos.protocol.broker.GroupTable;
+import io.pharos.protocol.broker.QueryTopicConsumeByWho;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
+/**
+ * Extends topics to another broker group. A topic stays closed there until its consumer groups have their settings, read bans and
+ * offsets. Without an offset, a group that starts at the end would skip what arrives before it does. Every step can be repeated.
+ */
+public final class TopicExtension {
+    /** The permission of a topic whose extension is unfinished. */
+    public static final int CLOSED = 0;
+
+    private TopicExtension() {}
+
+    /** Whether a broker lacks a topic, or has it as an interrupted extension leaves it. */
+    public static boolean isMissing(Map<String, TopicConfig> topics, String topic) {
+        TopicConfig existing = topics.get(topic);
+        return existing == null || existing.permission() == CLOSED;
+    }
+
+    /**
+     * Creates one topic on a broker group.
+     *
+     * @param sources the groups that have the topic; without any, it is new and opens at once
+     * @param put creates the topic with a permission, or changes that
+     */
+    public static void extend(
+            Collection<BrokerClient> sources, BrokerClient target, TopicConfig topic, IntConsumer put) {
+        Set<GroupTopic> subscriptions = new HashSet<>();
+        sources.forEach(source ->
+                source
+                        .read(new QueryTopicConsumeByWho(topic.name()), QueryTopicConsumeByWho.Answer::decode)
+                        .groups()
+                        .stream()
+                        .filter(group -> !ResourceNames.isSystemGroup(group))
+                        .forEach(group -> subscriptions.add(new GroupTopic(group, topic.name()))));
+        List<GroupTable> tables = sources.stream().map(BrokerClient::groupTable).toList();
+        if (!subscriptions.isEmpty() || tables.stream().anyMatch(table -> bansAnyFrom(table, topic.name()))) {
+            Map<String, GroupConfig> groups = new TreeMap<>();
+            tables.forEach(table -> table.groups().forEach(groups::putIfAbsent));
+            groups.keySet()
+                    .removeIf(group -> !subscriptions.contains(new GroupTopic(group, topic.name()))
+                            && tables.stream().noneMatch(table -> bans(table, group, topic.name())));
+            groups.keySet().removeAll(target.groups().keySet());
+            groups.values().forEach(target::putGroup);
+            put.accept(CLOSED);
+            prepare(target, target.topics(Set.of(topic.name())), tables, subscriptions);
+        }
+        put.accept(topic.permission());
+    }
+
+    private static boolean bansAnyFrom(GroupTable table, String topic) {
+        return table.forbidden().keySet().stream().anyMatch(group -> bans(table, group, topic));
+    }
+
+    private static boolean bans(GroupTable table, String group, String topic) {
+        Map<String, Integer> byTopic = table.forbidden().get(group);
+        return byTopic != null && (byTopic.getOrDefault(topic, 0) & Permission.READ) != 0;
+    }
+
+    /** Gives the target's groups the sources' read bans in these topics, and where they have no offset, that of the first message. */
+    public static void prepare(
+            BrokerClient target,
+            Map<String, TopicConfig> topics,
+            List<GroupTable> sources,
+            Collection<GroupTopic> subscriptions) {
+        Set<String> groups = target.groups().keySet();
+        for (GroupTable table : sources) {
+            table.forbidden()
+                    .forEach((group, byTopic) -> byTopic.keySet().forEach(topic -> {
+                        if (bans(table, group, topic) && groups.contains(group) && topics.containsKey(topic)) {
+                            target.call(new GroupForbidden(group, topic, false));
+                        }
+                    }));
+        }
+        OffsetTable offsets = target.offsets();
+        for (GroupTopic key : subscriptions) {
+            TopicConfig topic = topics.get(key.topic());
+            if (topic != null && groups.contains(key.group())) {
+                List<QueueRange> queues = target.ranges(topic);
+                for (int queueId = 0; queueId < topic.readQueues(); queueId++) {
+                    if (offsets.get(key.group(), key.topic(), queueId) == OffsetTable.NONE) {
+                        target.commit(
+                                key.group(),
+                                key.topic(),
+                                queueId,
+                                queues.get(queueId).min());
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.pharos.app.internal.drain;
+
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.drain.GroupAddition;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.protocol.internal.roster.RosterEntry.State;
+import java.io.IOException;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code pharos broker add}. */
+@Command(
+        name = "add",
+        description =
+                "Gives a new broker group the cluster's topics, groups, users and quotas, and opens it for sends.",
+        footer = "Start the group first. If the command is interrupted, run it again.")
+public final class AddBrokerCommand extends DestructiveCommand {
+    /** A broker that was refused registers again within 30 s. */
+    private static final Duration REGISTRATION = Duration.ofSeconds(60);
+
+    private static final long POLL_MILLIS = 200;
+
+    @Parameters(paramLabel = "BROKER", description = "The new group's name.")
+    private String broker = "";
+
+    @Option(names = "--dry-run", description = "Shows what would be created.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--keep-data",
+            description =
+                    "Admits a drained or removed group that has missed deletions or changes of rights. Asks first.")
+    private boolean keepData;
+
+    @Override
+    protected int run() throws IOException, InterruptedException {
+        Roster roster = Roster.read(admin());
+        if (roster.find(broker).filter(group -> group.state() == State.OUTDATED).isPresent()) {
+            admit(roster);
+        }
+        GroupAddition plan = GroupAddition.plan(new Discovery(admin()).broker(broker));
+        if (!plan.partialTopics().isEmpty()) {
+            output().notice("left out, because only some broker groups have them: "
+                    + CopyMetadataCommand.names(plan.partialTopics())
+                    + "; add one with 'pharos topic create TOPIC --broker "
+                    + broker + "'");
+        }
+        if (!plan.orderedTopics().isEmpty()) {
+            output().notice("warning: keys of these ordered topics move to other queues, so newer messages can overtake"
+                    + " older ones; pause their producers until the groups have caught up: "
+                    + CopyMetadataCommand.names(plan.orderedTopics()));
+            if (!dryRun) {
+                confirm("move keys of ordered topics to " + broker);
+            }
+        }
+        return output().report(
+                        "copied",
+                        plan.run(dryRun),
+                        copied -> CopyMetadataCommand.print(output(), copied, broker, dryRun));
+    }
+
+    private void admit(Roster roster) throws IOException, InterruptedException {
+        if (!keepData || dryRun) {
+            throw AdminException.rejected(
+                    broker + " has missed a deletion or a change of rights since it was drained or"
+                            + " removed; start it with an empty directory, or accept its old data with --keep-data");
+        }
+        confirm("admit " + broker + ", whose deleted topics and revoked rights then take effect again");
+        roster.set(broker, State.MEMBER);
+        long start = admin().clock().monotonicNanos();
+        while (!Roster.read(admin()).registered().contains(broker)) {
+            if (admin().clock().monotonicNanos() - start > REGISTRATION.toNanos()) {
+                throw AdminException.rejected(
+                        broker + " is admitted, but has not registered; start it, and run this command again");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.pharos.app.internal.drain;
+
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.route.ClusterInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code pharos broker remove}. */
+@Command(
+        name = "remove",
+        description = "Takes a broker group that is down off the roster, so that commands go on without it.",
+        footer = "No stored data is deleted. To retire a running group, drain it instead.")
+public final class RemoveBrokerCommand extends DestructiveCommand {
+    @Parameters(paramLabel = "BROKER", description = "The group's name.")
+    private String broker = "";
+
+    @Option(names = "--slave", paramLabel = "ID", description = "Removes only this slave, which has a fixed role.")
+    private @Nullable Long slave;
+
+    @Override
+    protected int run() throws IOException {
+        Partial<Map<String, ClusterInfo>> views = new Discovery(admin()).views();
+        Roster roster = Roster.read(admin(), views.value());
+        if (!roster.isKept()) {
+            views.requireComplete();
+            throw AdminException.rejected("these name servers keep no roster, so there is nothing to remove");
+        }
+        RosterEntry group = roster.find(broker)
+                .orElseThrow(() -> AdminException.notFound(
+                        "broker", broker, roster.groups().keySet(), "see 'pharos cluster'"));
+        Long id = slave;
+        if (id != null) {
+            removeSlave(roster, group, id, views.value());
+        } else if (roster.registered().contains(broker)) {
+            throw AdminException.rejected(broker + " is running; run 'pharos drain " + broker + "', or stop it first");
+        } else if (roster.isMember(broker)) {
+            confirm("go on without " + broker + " and the messages that it stores");
+            roster.set(broker, RosterEntry.State.RETIRED);
+        }
+        return output().outcomes(
+                        List.of(new Outcome(broker, true, id == null ? "removed" : "slave " + id + " removed")));
+    }
+
+    private void removeSlave(Roster roster, RosterEntry group, long id, Map<String, ClusterInfo> views) {
+        if (id <= 0 || !group.replicas().containsKey(id)) {
+            throw AdminException.rejected(broker + " has no slave " + id + "; see 'pharos cluster'");
+        }
+        if (views.values().stream()
+                .flatMap(view -> Stream.ofNullable(view.brokers().get(broker)))
+                .anyMatch(data -> data.addresses().containsKey(id))) {
+            throw AdminException.rejected("slave " + id + " of " + broker + " is running; stop it first");
+        }
+        roster.change(new ChangeBrokerRoster(broker, null, id));
+    }
+}

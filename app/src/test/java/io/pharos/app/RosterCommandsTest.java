@@ -1,0 +1,322 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.protocol.broker.GroupForbidden;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands while a server is down, and while broker groups join and leave. */
+@Tag(Tags.INTEGRATION)
+class RosterCommandsTest {
+    /** Brokers need a shared secret to copy users. */
+    private static final String SERVERS =
+            "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"s\"}";
+
+    @TempDir
+    private Path directory;
+
+    private TestCluster cluster;
+    private BrokerClient first;
+
+    enum Outage {
+        NAME_SERVER,
+        SLAVE,
+        BROKER_GROUP
+    }
+
+    /**
+     * A command, and whether the first broker group shows its effect.
+     *
+     * @param destroys whether it must be refused as a whole if it would miss a group
+     */
+    private record Row(String command, boolean destroys, BooleanSupplier hasEffect) {}
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new TestCluster(directory, 2);
+        first = cluster.startBroker("a", SERVERS);
+        cluster.ok("topic create orders --queues 1");
+        cluster.ok("group create billing --max-retries 3");
+        TestCluster.send(first, "orders", "old");
+        first.commit("billing", "orders", 0, 0);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private BrokerClient addSecond() throws Exception {
+        BrokerClient second = cluster.startBroker("b", SERVERS);
+        cluster.ok("broker add b");
+        return second;
+    }
+
+    private void stopGroup(String name) {
+        cluster.stopBroker(name);
+        await().until(() -> !Roster.read(first.client()).registered().contains(name));
+    }
+
+    private void begin(Outage outage) throws Exception {
+        switch (outage) {
+            case NAME_SERVER -> cluster.nameServer(0).close();
+            case BROKER_GROUP -> stopGroup("b");
+            case SLAVE -> {
+                cluster.startBroker("slave", "brokerName=b", "brokerId=1", "brokerRole=SLAVE");
+                await().until(() ->
+                        Roster.read(first.client()).groups().get("b").replicas().containsKey(1L));
+                cluster.stopBroker("slave");
+            }
+        }
+    }
+
+    private List<Row> changes() {
+        return List.of(
+                new Row("topic create new", false, () -> first.topics().containsKey("new")),
+                new Row(
+                        "topic update orders --queues 2",
+                        false,
+                        () -> orders(first).readQueues() == 2),
+                new Row(
+                        "topic update orders --retention 2d -y",
+                        true,
+                        () -> !orders(first).attributes().isEmpty()),
+                new Row("group create new", false, () -> first.groups().containsKey("new")),
+                new Row(
+                        "group update billing --max-retries 5",
+                        false,
+                        () -> first.groups().get("billing").retryMaxTimes() == 5),
+                new Row(
+                        "group reset billing --topic orders --to latest -y",
+                        true,
+                        () -> first.offsets().get("billing", "orders", 0) == 1),
+                new Row(
+                        "quota set --topic orders --messages-in 7",
+                        false,
+                        () -> cluster.run("quota list").out().contains("orders")),
+                new Row(
+                        "user create shop",
+                        false,
+                        () -> cluster.run("user list").out().contains("shop")),
+                new Row(
+                        "config set -y fileReservedTime=99",
+                        false,
+                        () -> first.config().number("fileReservedTime") == 99),
+                new Row(
+                        "topic purge orders -y",
+                        true,
+                        () -> first.ranges("orders", 1).get(0).min() == 1),
+                new Row(
+                        "group forget billing --topic orders -y",
+                        true,
+                        () -> first.offsets().get("billing", "orders", 0) < 0),
+                new Row("group delete billing -y", true, () -> !first.groups().containsKey("billing")),
+                new Row("topic delete orders -y", true, () -> !first.topics().containsKey("orders")));
+    }
+
+    private static TopicConfig orders(BrokerClient broker) {
+        return broker.topics().get("orders");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void commandsSucceedUnlessTheyMissABrokerGroup(Outage outage) throws Exception {
+        addSecond();
+        begin(outage);
+        boolean misses = outage == Outage.BROKER_GROUP;
+
+        for (String query : List.of(
+                "topic list",
+                "topic describe orders",
+                "group list",
+                "group describe billing",
+                "dlq list",
+                "user list",
+                "quota list",
+                "storage status",
+                "transaction list",
+                "config get brokerName",
+                "export")) {
+            TestCluster.Result result = cluster.expect(misses ? 1 : 0, query);
+            assertThat(result.err().contains("b has no registered replica"))
+                    .as(query)
+                    .isEqualTo(misses);
+        }
+        await().untilAsserted(() -> assertThat(cluster.fails("doctor"))
+                .contains(
+                        switch (outage) {
+                            case NAME_SERVER -> "[unreachable]";
+                            case SLAVE -> "pharos broker remove b --slave 1";
+                            case BROKER_GROUP -> "[group_down] b";
+                        }));
+        assertThat(Topology.read(first.client()).value().brokers())
+                .map(group -> group.name() + " " + group.replicas().size() + " " + group.sendProblem())
+                .containsExactly(
+                        "a 1 null",
+                        switch (outage) {
+                            case NAME_SERVER -> "b 1 null";
+                            case SLAVE -> "b 2 null";
+                            case BROKER_GROUP -> "b 1 no replica is registered";
+                        });
+        for (Row row : changes()) {
+            cluster.expect(misses ? 1 : 0, row.command);
+            assertThat(row.hasEffect.getAsBoolean()).as(row.command).isEqualTo(!(misses && row.destroys));
+        }
+    }
+
+    @Test
+    void missingGroupOutlastsTheNameServersUntilItIsRemoved() throws Exception {
+        addSecond();
+        assertThat(cluster.fails("broker remove b -y")).contains("b is running", "pharos drain b");
+        stopGroup("b");
+        cluster.restartNameServer(0, List.of("routeCopyEnable=false"));
+        cluster.restartNameServer(1, List.of("routeCopyEnable=false"));
+        await().until(() -> Roster.read(first.client()).registered().contains("a"));
+
+        assertThat(cluster.fails("user create shop")).contains("b FAILED", "pharos broker remove b");
+        assertThat(cluster.fails("topic list --broker b")).contains("b has no registered replica");
+        cluster.ok("topic list --broker a");
+        cluster.expect(2, "broker remove b");
+
+        cluster.ok("broker remove b -y");
+        cluster.ok("topic list");
+
+        cluster.startBroker("b", SERVERS);
+        stopGroup("b");
+        assertThat(cluster.fails("topic list")).as("it has rejoined").contains("b has no registered replica");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic delete orders -y", "user update shop --disable"})
+    void retiredGroupThatHasMissedAChangeReturnsOnlyEmptyOrOnRequest(String change) throws Exception {
+        addSecond();
+        cluster.ok("user create shop");
+        cluster.ok("drain b -y");
+        stopGroup("b");
+
+        cluster.ok(change);
+
+        cluster.launchBroker("b", SERVERS);
+        assertThat(cluster.fails("broker add b")).contains("has missed a deletion", "--keep-data");
+        assertThat(Roster.read(first.client()).registered()).containsExactly("a");
+        cluster.stopBroker("b");
+        if (change.startsWith("topic")) {
+            Files.move(directory.resolve("b"), directory.resolve("old"));
+            cluster.startBroker("b", SERVERS);
+        } else {
+            cluster.launchBroker("b", SERVERS);
+            cluster.ok("broker add b --keep-data -y");
+        }
+        await().until(() -> Roster.read(first.client()).isMember("b"));
+    }
+
+    @Test
+    void addGivesANewGroupWhatAllOthersHave() throws Exception {
+        BrokerClient second = addSecond();
+        cluster.ok("topic create events --batched --queues 2");
+        cluster.ok("topic create ledger --ordered");
+        cluster.ok("topic create pinned --broker a");
+        cluster.ok("user create shop");
+        cluster.ok("quota set --topic orders --messages-in 7");
+        cluster.ok("group create audit --broker b");
+        second.commit("audit", "events", 1, 0);
+        BrokerClient third = cluster.startBroker("c", SERVERS);
+
+        assertThat(cluster.expect(2, "broker add c").err()).contains("keys of these ordered topics move", "ledger");
+        assertThat(cluster.ok("broker add c --dry-run")).contains("Topics to create on c: events, ledger, orders");
+        assertThat(third.topics()).doesNotContainKey("orders");
+        // As an interrupted run leaves it.
+        third.putTopic(orders(first).withPermission(0));
+        TestCluster.Result added = cluster.expect(0, "broker add c -y");
+
+        assertThat(added.err()).contains("only some broker groups have them: pinned");
+        assertThat(added.out()).contains("Users created on c: shop", "Quotas created on c");
+        for (String topic : List.of("orders", "events", "ledger")) {
+            assertThat(third.topics().get(topic)).isEqualTo(first.topics().get(topic));
+        }
+        assertThat(third.groups().get("billing").retryMaxTimes()).isEqualTo(3);
+        assertThat(third.offsets().get("billing", "orders", 0)).isZero();
+        assertThat(third.offsets().get("audit", "events", 0)).isZero();
+        assertThat(cluster.ok("broker add c")).contains("Topics created on c: none");
+        await().untilAsserted(() -> assertThat(cluster.run("doctor").out()).contains("No problems found"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic create orders", "topic create orders --broker b", "apply -f FILE"})
+    void everyWayToExtendATopicKeepsItsSettingsOffsetsAndBans(String command) throws Exception {
+        Path file = Files.writeString(directory.resolve("cluster.yaml"), "topics:\n  orders:\n    queues: 1\n");
+        cluster.ok("group create banned");
+        first.call(new GroupForbidden("banned", "orders", false));
+        BrokerClient second = cluster.startBroker("b", SERVERS);
+
+        cluster.ok(command.replace("FILE", file.toString()));
+
+        assertThat(orders(second)).isEqualTo(orders(first));
+        assertThat(second.offsets().get("billing", "orders", 0)).isZero();
+        assertThat(second.groups().get("billing").retryMaxTimes()).isEqualTo(3);
+        assertThat(second.groupTable().forbidden()).containsOnlyKeys("banned");
+    }
+
+    @Test
+    void doctorReportsDrift() throws Exception {
+        BrokerClient second = addSecond();
+        second.putTopic(orders(second).withPermission(4).withAttributes(Map.of("dedup.window", "5m")));
+        cluster.ok("group update billing --max-retries 9 --broker b");
+
+        assertThat(cluster.fails("doctor"))
+                .contains(
+                        "[drift] orders",
+                        "dedup.window is 5m on b and not set on a",
+                        "permission is r on b and rw on a",
+                        "retries is 3 on a and 9 on b");
+    }
+
+    @Test
+    void doctorNamesBothMastersWithOneName() throws Exception {
+        cluster.startBroker("twin", "brokerName=a");
+        await().until(() -> !new Discovery(first.client()).broker("a").ref().equals(first.ref()));
+        // A change makes a broker register at once.
+        first.putTopic(orders(first).withPermission(4));
+
+        await().untilAsserted(() -> assertThat(cluster.run("doctor").out())
+                .contains("[duplicate_broker] a", first.ref().address(), "both have this name and id 0"));
+    }
+
+    @Test
+    void changeOfAnOrderedTopicsQueuesNeedsConfirmation() {
+        cluster.ok("topic create ledger --ordered --queues 2");
+
+        assertThat(cluster.expect(2, "topic update ledger --queues 4").err()).contains("moves its keys");
+        cluster.ok("topic update ledger --queues 4 -y");
+    }
+
+    @Test
+    void deadSlaveCanBeRemoved() throws Exception {
+        addSecond();
+        begin(Outage.SLAVE);
+
+        assertThat(cluster.fails("broker remove b --slave 2")).contains("b has no slave 2");
+        await().until(() -> cluster.run("broker remove b --slave 1").code() == 0);
+
+        assertThat(cluster.run("doctor").out()).doesNotContain("b/1");
+    }
+}

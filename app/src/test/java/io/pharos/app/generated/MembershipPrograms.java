@@ -1,0 +1,61 @@
+package io.pharos.app.generated;
+
+import static io.pharos.app.generated.cluster.Topology.TWO_GROUPS;
+
+import io.pharos.app.generated.model.Group;
+import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Topic;
+import io.pharos.app.generated.step.GroupSteps.CreateGroup;
+import io.pharos.app.generated.step.MachineSteps.StartBroker;
+import io.pharos.app.generated.step.MachineSteps.StopBroker;
+import io.pharos.app.generated.step.ProducerSteps.SendSingly;
+import io.pharos.app.generated.step.PullSteps.Pull;
+import io.pharos.app.generated.step.PullSteps.StopConsumer;
+import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps.CreateTopic;
+import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Regression cases in which a broker group joins, or is down. */
+final class MembershipPrograms {
+    private static final String TOPIC = "orders";
+    private static final String GROUP = "billing";
+    private static final QueueRef QUEUE = new QueueRef(TOPIC, "a", 1);
+    private static final Step CREATE_TOPIC = new CreateTopic(TOPIC, new Topic.Settings(2, false, 0));
+    private static final Step PUSH = new CreateGroup(GROUP, new Group.Application(false, false), 1);
+    private static final Step FROM_LATEST = new CreateGroup(GROUP, new Group.Application(false, true), 1);
+    private static final Step PULL = new Pull(GROUP, 1, QUEUE, 32, true);
+
+    static final Map<String, Program> ALL = Map.of(
+            "a deletion does not miss a stopped broker group",
+            program(
+                    PUSH,
+                    new StartBroker("b"),
+                    new ExtendTopic(TOPIC, true),
+                    new StopBroker("b"),
+                    new DeleteTopic(TOPIC),
+                    new StartBroker("b")),
+            "a group that starts at the end reads an added broker group whole",
+            program(
+                    FROM_LATEST,
+                    PULL,
+                    new StopConsumer(GROUP, 1),
+                    new StartBroker("b"),
+                    new ExtendTopic(TOPIC, true),
+                    new SendSingly(new QueueRef(TOPIC, "b", 1), 3),
+                    PULL),
+            "an extended topic keeps its settings",
+            program(PUSH, new StartBroker("b"), new ExtendTopic(TOPIC, false)));
+
+    private MembershipPrograms() {}
+
+    private static Program program(Step createGroup, Step... steps) {
+        return new Program(
+                TWO_GROUPS,
+                Program.SMALL_FILES,
+                Stream.concat(Stream.of(CREATE_TOPIC, createGroup), Stream.of(steps))
+                        .toList());
+    }
+}

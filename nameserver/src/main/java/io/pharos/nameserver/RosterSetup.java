@@ -1,0 +1,53 @@
+package io.pharos.nameserver;
+
+import io.pharos.base.Clock;
+import io.pharos.base.FileOps;
+import io.pharos.base.Scheduler;
+import io.pharos.nameserver.fellow.Fellows;
+import io.pharos.nameserver.internal.Membership;
+import io.pharos.nameserver.internal.RosterStore;
+import io.pharos.nameserver.route.Routes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Connects the roster to the data directory, the peers and the metrics. */
+record RosterSetup(RosterStore store, Membership membership) {
+    /** A burst of registrations costs one write. */
+    private static final Duration SAVE_PERIOD = Duration.ofMillis(200);
+
+    /** {@code disk} may block. A failed write shows as its failing job. */
+    static RosterSetup open(
+            Path directory, Routes routes, Fellows peers, NameServerMetrics metrics, Clock clock, Scheduler disk)
+            throws IOException {
+        RosterStore store = RosterStore.open(directory, FileOps.system(), clock);
+        Membership membership = new Membership(store, routes, clock);
+        peers.share(store);
+        metrics.damaged("roster", store.corruptFiles());
+        metrics.gauges(
+                "pharos_missing_broker_groups",
+                "1 for each broker group of the roster that has no registered replica, and was not drained or removed.",
+                List.of("cluster", "broker"),
+                values -> membership.missing().forEach(group -> values.call(1, group.cluster(), group.name())));
+        metrics.gauges(
+                "pharos_duplicate_brokers",
+                "1 for each pair of running brokers with the same name and id.",
+                List.of("broker", "addresses"),
+                values -> membership
+                        .duplicates()
+                        .forEach(pair -> values.call(1, pair.name(), pair.address() + " " + pair.otherAddress())));
+        RosterSetup setup = new RosterSetup(store, membership);
+        disk.every(SAVE_PERIOD, setup::save);
+        return setup;
+    }
+
+    void save() {
+        try {
+            store.save();
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the roster cannot be stored; check the disk", failure);
+        }
+    }
+}

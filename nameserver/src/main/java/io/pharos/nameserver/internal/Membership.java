@@ -1,0 +1,105 @@
+package io.pharos.nameserver.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.nameserver.route.BrokerIdentity;
+import io.pharos.nameserver.route.Routes;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.internal.roster.SystemTopicNames;
+import io.pharos.remoting.Exchange;
+import io.pharos.server.access.Audit;
+import io.pharos.server.access.Who;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the roster to registrations, deletions and operators' requests. Thread-safe. */
+public final class Membership {
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+    private final RosterStore roster;
+    private final DuplicateBrokers duplicates;
+    private final Routes routes;
+
+    public Membership(RosterStore roster, Routes routes, Clock clock) {
+        this.roster = roster;
+        this.routes = routes;
+        duplicates = new DuplicateBrokers(clock);
+    }
+
+    /** Runs a registration, unless it brings back the store of an outdated group, and records it. */
+    public <T> T register(BrokerIdentity broker, long connectionId, Stream<String> topics, Supplier<T> registration) {
+        String name = broker.brokerName();
+        boolean isOutdated = roster.find(name)
+                .filter(group -> group.state() == RosterEntry.State.OUTDATED)
+                .isPresent();
+        if (isOutdated && topics.anyMatch(topic -> !SystemTopicNames.contains(topic, broker.cluster(), name))) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "broker " + Quoted.bounded(name)
+                            + " has missed a deletion or a change of rights since it was drained or"
+                            + " removed; start it with an empty directory, or accept its old data with 'pharos broker add "
+                            + Quoted.bounded(name) + " --keep-data'");
+        }
+        boolean hasReturned = routes.group(name) == null;
+        T result = registration.get();
+        roster.registered(broker.cluster(), name, broker.brokerId(), broker.address(), hasReturned);
+        duplicates.registered(name, broker.brokerId(), broker.address(), connectionId);
+        return result;
+    }
+
+    /** A topic of a cluster, or for null of all, has been deleted. */
+    public void topicDeleted(@Nullable String cluster) {
+        roster.missedDeletion(group -> routes.group(group.name()) == null
+                && (cluster == null || cluster.isEmpty() || cluster.equals(group.cluster())));
+    }
+
+    /** The members that have no registered replica. */
+    public List<RosterEntry> missing() {
+        return roster.groups().stream()
+                .filter(group -> group.state() == RosterEntry.State.MEMBER && routes.group(group.name()) == null)
+                .toList();
+    }
+
+    public List<BrokerRoster.Duplicate> duplicates() {
+        return duplicates.all();
+    }
+
+    /** Handles GET_BROKER_ROSTER. */
+    public Reply list() {
+        return Reply.ok(new BrokerRoster(roster.groups(), duplicates()).encode());
+    }
+
+    /** Handles CHANGE_BROKER_ROSTER. Blocks on disk I/O. */
+    public Reply change(ChangeBrokerRoster request, Exchange exchange) {
+        roster.change(request)
+                .ifPresent(before -> Audit.changed(
+                        "roster changed",
+                        before.name(),
+                        Who.of(exchange),
+                        describe(before),
+                        roster.find(before.name()).map(Membership::describe).orElse("")));
+        try {
+            roster.save();
+            return Reply.OK;
+        } catch (IOException failure) {
+            LOG.error("roster not stored", failure);
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR,
+                    "the change is in effect, but a restart would undo it; check this name server's disk, and repeat it");
+        }
+    }
+
+    private static String describe(RosterEntry group) {
+        return group.state() + " " + group.replicas();
+    }
+}

@@ -1,0 +1,180 @@
+package io.pharos.nameserver.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.base.FileOps;
+import io.pharos.base.GenerationalFile;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.internal.roster.RosterEntry.State;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The broker groups of this name server, from their first registration on. Thread-safe; only {@link #save} blocks. */
+public final class RosterStore {
+    public static final String FILE = "brokers.json";
+    public static final int MAX_GROUPS = 1_000;
+    static final int MAX_REPLICAS = 16;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RosterStore.class);
+    private static final int GENERATIONS = 3;
+
+    private final @Nullable GenerationalFile file;
+    private final Clock clock;
+    private final SortedMap<String, RosterEntry> groups = new TreeMap<>();
+    private final Object saving = new Object();
+    private int corruptFiles;
+    private long version;
+    private long savedVersion;
+    private boolean hasWarned;
+
+    private RosterStore(@Nullable GenerationalFile file, Clock clock) {
+        this.file = file;
+        this.clock = clock;
+    }
+
+    /** A roster that is never saved. */
+    public static RosterStore inMemory(Clock clock) {
+        return new RosterStore(null, clock);
+    }
+
+    /** Loads the newest valid generation. Without one, the roster starts empty, and fills from registrations and peers. */
+    public static RosterStore open(Path directory, FileOps files, Clock clock) throws IOException {
+        GenerationalFile file = GenerationalFile.sealed(directory.resolve(FILE), GENERATIONS, files);
+        GenerationalFile.Loaded loaded = file.load();
+        loaded.problems().forEach(problem -> LOG.error("roster file corrupt problem=[{}]", problem));
+        RosterStore store = new RosterStore(file, clock);
+        store.corruptFiles = loaded.problems().size();
+        try {
+            loaded.content()
+                    .ifPresent(content -> store.merge(
+                            BrokerRoster.decode(ByteBuffer.wrap(content)).groups()));
+        } catch (RequestFailed unreadable) {
+            throw new IOException(
+                    "cannot read " + file.path() + ": " + unreadable.remark()
+                            + "; start the version that wrote it, or move it away, which forgets the broker groups that are down",
+                    unreadable);
+        }
+        store.savedVersion = store.version;
+        return store;
+    }
+
+    public int corruptFiles() {
+        return corruptFiles;
+    }
+
+    public synchronized List<RosterEntry> groups() {
+        return List.copyOf(groups.values());
+    }
+
+    public synchronized Optional<RosterEntry> find(String name) {
+        return Optional.ofNullable(groups.get(name));
+    }
+
+    /**
+     * Records an accepted registration. Only a master ends {@link State#OUTDATED}, because an empty slave does not prove that
+     * the group's store is new.
+     *
+     * @param hasReturned whether no replica of the group was registered before it
+     */
+    public synchronized void registered(String cluster, String name, long id, String address, boolean hasReturned) {
+        RosterEntry known = groups.get(name);
+        RosterEntry before = known != null && known.cluster().equals(cluster)
+                ? known
+                : new RosterEntry(name, cluster, State.MEMBER, known == null ? 0 : known.stamp(), new TreeMap<>());
+        SortedMap<Long, String> replicas = new TreeMap<>(before.replicas());
+        if (id >= 0 && (replicas.size() < MAX_REPLICAS || replicas.containsKey(id))) {
+            replicas.values().remove(address);
+            replicas.put(id, address);
+        }
+        boolean joins = before.state() == State.OUTDATED ? id == 0 : hasReturned;
+        State state = joins ? State.MEMBER : before.state();
+        if (!before.equals(known) || state != before.state() || !replicas.equals(before.replicas())) {
+            put(before.with(state, replicas, clock.wallMillis()));
+        }
+    }
+
+    /** Applies an operator's change, and returns the entry before it; empty for an unknown group. */
+    public synchronized Optional<RosterEntry> change(ChangeBrokerRoster change) {
+        Optional<RosterEntry> known = find(change.brokerName());
+        known.ifPresent(before -> {
+            SortedMap<Long, String> replicas = new TreeMap<>(before.replicas());
+            replicas.keySet().removeIf(id -> id.equals(change.removedReplica()));
+            State state = change.state();
+            put(before.with(state == null ? before.state() : state, replicas, clock.wallMillis()));
+        });
+        return known;
+    }
+
+    /** Records that the retired groups among these have missed a deletion. */
+    public synchronized void missedDeletion(Predicate<RosterEntry> absent) {
+        groups().stream()
+                .filter(group -> group.state() == State.RETIRED && absent.test(group))
+                .forEach(group -> put(group.with(State.OUTDATED, group.replicas(), clock.wallMillis())));
+    }
+
+    /** Adopts the entries of a peer that are later than this name server's. */
+    public synchronized void merge(Collection<RosterEntry> others) {
+        for (RosterEntry other : others) {
+            RosterEntry own = groups.get(other.name());
+            boolean isNew = own == null
+                    ? groups.size() < MAX_GROUPS || other.state() == State.MEMBER
+                    : !RosterEntry.later(own, other).equals(own);
+            if (isNew && other.replicas().size() <= MAX_REPLICAS) {
+                put(other);
+            }
+        }
+    }
+
+    private void put(RosterEntry entry) {
+        if (groups.size() >= MAX_GROUPS && !groups.containsKey(entry.name()) && !evictOldestRetired()) {
+            if (!hasWarned) {
+                LOG.warn(
+                        "roster is full, remove the groups that are gone broker=[{}] limit=[{}]",
+                        Quoted.bounded(entry.name()),
+                        MAX_GROUPS);
+            }
+            hasWarned = true;
+            return;
+        }
+        groups.put(entry.name(), entry);
+        version++;
+    }
+
+    private boolean evictOldestRetired() {
+        return groups.values().stream()
+                .filter(group -> group.state() != State.MEMBER)
+                .min(Comparator.comparingLong(RosterEntry::stamp))
+                .map(oldest -> groups.remove(oldest.name()))
+                .isPresent();
+    }
+
+    /** Writes the roster if it has changed. */
+    public void save() throws IOException {
+        synchronized (saving) {
+            long current;
+            List<RosterEntry> entries;
+            synchronized (this) {
+                current = version;
+                entries = groups();
+            }
+            if (file != null && current != savedVersion) {
+                file.write(new BrokerRoster(entries, List.of()).encode());
+                savedVersion = current;
+            }
+        }
+    }
+}

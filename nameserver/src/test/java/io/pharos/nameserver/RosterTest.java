@@ -1,0 +1,179 @@
+package io.pharos.nameserver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.base.FileOps;
+import io.pharos.nameserver.internal.DuplicateBrokers;
+import io.pharos.nameserver.internal.RosterStore;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.internal.roster.RosterEntry.State;
+import io.pharos.protocol.namesrv.DeleteTopic;
+import io.pharos.protocol.namesrv.UnregisterBroker;
+import io.pharos.testkit.ManualClock;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tags are the codes of the requests that it tests. */
+@Tag("31006")
+@Tag("31007")
+public class RosterTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    private Path directory;
+
+    private final ManualClock clock = new ManualClock();
+
+    private static List<State> states(NameServerRig rig) throws Exception {
+        return BrokerRoster.decode(rig.call(new GetBrokerRoster()).body()).groups().stream()
+                .map(RosterEntry::state)
+                .toList();
+    }
+
+    private static void unregister(NameServerRig rig) throws Exception {
+        assertThat(rig.call(new UnregisterBroker("a", "a:1", "c", 0)).code()).isZero();
+    }
+
+    @Test
+    void missingGroupIsKnownAfterARestartAndToANewPeer() throws Exception {
+        try (NameServerRig first = new NameServerRig(directory.resolve("1"))) {
+            first.start();
+            RevisionTest.register(first);
+            unregister(first);
+            first.restart();
+            assertThat(first.metric("pharos_missing_broker_groups", "broker", "a"))
+                    .isEqualTo(1);
+
+            try (NameServerRig second = new NameServerRig(
+                    directory.resolve("2"), "peers", first.server().address(), "peerPollIntervalMillis", "100")) {
+                second.start();
+                await().atMost(TIMEOUT).until(() -> states(second), List.of(State.MEMBER)::equals);
+
+                first.call(new ChangeBrokerRoster("a", State.RETIRED, null));
+
+                await().atMost(TIMEOUT).until(() -> states(second), List.of(State.RETIRED)::equals);
+                assertThat(first.scrape().all("pharos_missing_broker_groups")).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void retiredGroupRejoinsUnlessItHasMissedADeletion() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
+            rig.start();
+            RevisionTest.register(rig);
+            rig.call(new ChangeBrokerRoster("a", State.RETIRED, null));
+            rig.call(new DeleteTopic("other", "c"));
+            RevisionTest.register(rig);
+            assertThat(states(rig)).as("drained and still running").containsExactly(State.RETIRED);
+
+            unregister(rig);
+            rig.call(new DeleteTopic("orders", "another cluster"));
+            RevisionTest.register(rig);
+            assertThat(states(rig)).containsExactly(State.MEMBER);
+
+            rig.call(new ChangeBrokerRoster("a", State.RETIRED, null));
+            unregister(rig);
+            rig.call(new DeleteTopic("orders", "c"));
+            assertThat(rig.call(RevisionTest.registration())).satisfies(refusal -> {
+                assertThat(refusal.code()).isEqualTo(ResponseCode.NO_PERMISSION);
+                assertThat(refusal.remark()).contains("empty directory", "--keep-data");
+            });
+        }
+    }
+
+    @Test
+    void emptySlaveDoesNotAdmitAnOutdatedMaster() {
+        RosterStore roster = RosterStore.inMemory(clock);
+        roster.registered("c", "a", 0, "a:1", true);
+        roster.change(new ChangeBrokerRoster("a", State.OUTDATED, null));
+
+        roster.registered("c", "a", 1, "a:2", true);
+
+        assertThat(roster.find("a").orElseThrow().state()).isEqualTo(State.OUTDATED);
+    }
+
+    @Test
+    void fullRosterForgetsRetiredGroupsAndKeepsMembers() throws Exception {
+        RosterStore roster = RosterStore.open(directory, FileOps.system(), clock);
+        for (int i = 0; i <= RosterStore.MAX_GROUPS; i++) {
+            roster.registered("c", "b" + i, 0, "b:" + i, true);
+        }
+        assertThat(roster.find("b" + RosterStore.MAX_GROUPS)).isEmpty();
+
+        roster.change(new ChangeBrokerRoster("b7", State.RETIRED, null));
+        roster.registered("c", "late", 0, "late:1", true);
+        roster.save();
+
+        assertThat(RosterStore.open(directory, FileOps.system(), clock).groups())
+                .hasSize(RosterStore.MAX_GROUPS)
+                .map(RosterEntry::name)
+                .contains("late")
+                .doesNotContain("b7");
+    }
+
+    @Test
+    void laterChangeWinsEvenIfTheClockHasGoneBack() {
+        RosterStore one = RosterStore.inMemory(clock);
+        RosterStore other = RosterStore.inMemory(clock);
+        clock.jumpWallTo(1_000);
+        one.registered("c", "a", 0, "a:1", true);
+        other.merge(one.groups());
+        clock.jumpWallTo(5);
+
+        other.change(new ChangeBrokerRoster("a", State.RETIRED, null));
+        other.merge(one.groups());
+        one.merge(other.groups());
+
+        assertThat(one.groups())
+                .isEqualTo(other.groups())
+                .map(RosterEntry::state)
+                .containsExactly(State.RETIRED);
+    }
+
+    @Test
+    void failoversAreNoDuplicates() {
+        DuplicateBrokers duplicates = new DuplicateBrokers(clock);
+        duplicates.registered("a", 0, "x:1", 1);
+        duplicates.registered("a", 0, "y:1", 2);
+        duplicates.registered("a", 1, "x:1", 1);
+        duplicates.registered("a", 0, "x:1", 1);
+        duplicates.registered("a", 0, "y:1", 3);
+        assertThat(duplicates.all()).isEmpty();
+
+        duplicates.registered("a", 0, "x:1", 1);
+        assertThat(duplicates.all()).containsExactly(new BrokerRoster.Duplicate("a", 0, "x:1", "y:1"));
+
+        clock.advance(Duration.ofMinutes(2));
+        assertThat(duplicates.all()).isEmpty();
+    }
+
+    /** Never regenerate the file. */
+    @Test
+    void storedRosterKeepsItsMeaning() throws Exception {
+        try (InputStream pinned = getClass().getResourceAsStream("/formats/brokers.json")) {
+            byte[] bytes = pinned.readAllBytes();
+            BrokerRoster roster = BrokerRoster.decode(ByteBuffer.wrap(bytes));
+
+            assertThat(roster.groups())
+                    .containsExactly(
+                            new RosterEntry("a", "c", State.MEMBER, 7, new TreeMap<>(Map.of(0L, "a:1", 1L, "a:2"))),
+                            new RosterEntry("b", "c", State.RETIRED, 8, new TreeMap<>(Map.of(0L, "b:1"))),
+                            new RosterEntry("d", "e", State.OUTDATED, 9, new TreeMap<>()));
+            assertThat(roster.encode()).isEqualTo(bytes);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.pharos.protocol.internal.roster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import io.pharos.protocol.json.Json;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The broker groups that one name server has recorded, as it sends and stores them.
+ *
+ * @param duplicates the brokers that claim the same name and id now; not stored
+ */
+public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates) {
+    /** The field of a response to a peer's poll that has the roster. */
+    public static final String PEER_FIELD = "pharosRoster";
+
+    private static final String WHAT = "broker roster";
+
+    /** Two running brokers that displace each other in the routes. */
+    public record Duplicate(String name, long id, String address, String otherAddress) {}
+
+    public byte[] encode() {
+        return Json.write(json -> {
+            json.writeStartObject();
+            json.writeArrayFieldStart("groups");
+            for (RosterEntry group : groups) {
+                write(json, group);
+            }
+            json.writeEndArray();
+            json.writeArrayFieldStart("duplicates");
+            for (Duplicate duplicate : duplicates) {
+                json.writeStartObject();
+                json.writeStringField("name", duplicate.name);
+                json.writeNumberField("id", duplicate.id);
+                json.writeStringField("address", duplicate.address);
+                json.writeStringField("otherAddress", duplicate.otherAddress);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        });
+    }
+
+    private static void write(JsonGenerator json, RosterEntry group) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("name", group.name());
+        json.writeStringField("cluster", group.cluster());
+        json.writeStringField("state", group.state().name());
+        json.writeNumberField("stamp", group.stamp());
+        json.writeObjectFieldStart("replicas");
+        for (Map.Entry<Long, String> replica : group.replicas().entrySet()) {
+            json.writeStringField(replica.getKey().toString(), replica.getValue());
+        }
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    /** Ignores unknown fields. */
+    public static BrokerRoster decode(ByteBuffer body) {
+        return Json.read(WHAT, body, json -> {
+            List<RosterEntry> groups = new ArrayList<>();
+            List<Duplicate> duplicates = new ArrayList<>();
+            Json.object(WHAT, json, (name, value) -> {
+                switch (name) {
+                    case "groups" ->
+                        Json.list(
+                                WHAT,
+                                value,
+                                element -> groups.add(Fields.read(element).group()));
+                    case "duplicates" ->
+                        Json.list(
+                                WHAT,
+                                value,
+                                element -> duplicates.add(Fields.read(element).duplicate()));
+                    default -> value.skipChildren();
+                }
+            });
+            return new BrokerRoster(groups, duplicates);
+        });
+    }
+
+    private record Fields(Map<String, String> scalars, SortedMap<Long, String> replicas) {
+        static Fields read(JsonParser json) throws IOException {
+            Fields fields = new Fields(new HashMap<>(), new TreeMap<>());
+            Json.object(WHAT, json, (name, value) -> {
+                if (name.equals("replicas")) {
+                    Json.object(
+                            WHAT,
+                            value,
+                            (id, address) ->
+                                    fields.replicas.put(Json.parse(WHAT, id), String.valueOf(Json.text(address))));
+                } else if (value.currentToken().isScalarValue()) {
+                    fields.scalars.put(name, value.getText());
+                } else {
+                    value.skipChildren();
+                }
+            });
+            return fields;
+        }
+
+        private String text(String name) {
+            String value = scalars.get(name);
+            if (value == null) {
+                throw Json.refused(WHAT, "an entry lacks " + name);
+            }
+            return value;
+        }
+
+        /** The state of a later build counts as a membership, which is the safe reading. */
+        RosterEntry group() {
+            RosterEntry.State state = Arrays.stream(RosterEntry.State.values())
+                    .filter(known -> known.name().equals(text("state")))
+                    .findFirst()
+                    .orElse(RosterEntry.State.MEMBER);
+            return new RosterEntry(text("name"), text("cluster"), state, Json.parse(WHAT, text("stamp")), replicas);
+        }
+
+        Duplicate duplicate() {
+            return new Duplicate(text("name"), Json.parse(WHAT, text("id")), text("address"), text("otherAddress"));
+        }
+    }
+}
