@@ -10,7 +10,6 @@ import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
-import io.pharos.app.generated.step.MessageSteps.Trace;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.Recall;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
@@ -71,13 +70,6 @@ final class FoundPrograms {
                     PULL,
                     new SetOffset(GROUP, QUEUE, 0),
                     POP),
-            single(
-                    "a trace does not find an expired message by its timer",
-                    new SetRetention(TOPIC, 1),
-                    new SendTimed(QUEUE, 1),
-                    new Advance(2),
-                    new PassLongTime(65, false),
-                    new Trace(TOPIC, 0)),
             single(
                     "receipts of expired messages do not hold the offset",
                     new SetRetention(TOPIC, 1),

@@ -68,10 +68,14 @@ public final class MessageSteps {
                     .flatMap(queue ->
                             queue.messages().stream().filter(wanted::equals).map(copy -> queue))
                     .toList();
-            Rule.TRACE.expect(
-                    "whether " + wanted + " is stored",
-                    events.stream().anyMatch(event -> event.event().equals("stored")),
-                    !copies.isEmpty());
+            // The record in which a message has waited can outlast it, and keeps its timeline.
+            if (!copies.isEmpty()
+                    || events.stream().noneMatch(event -> event.event().equals("waiting"))) {
+                Rule.TRACE.expect(
+                        "whether " + wanted + " is stored",
+                        events.stream().anyMatch(event -> event.event().equals("stored")),
+                        !copies.isEmpty());
+            }
             if (copies.size() == 1) {
                 for (Group group : world.model.groups()) {
                     check(

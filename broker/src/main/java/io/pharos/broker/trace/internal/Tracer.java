@@ -27,7 +27,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Responds to queries about single messages. It only reads what the broker keeps anyway, from the disk too. Thread-safe. */
 public final class Tracer {
@@ -118,11 +117,7 @@ public final class Tracer {
                     .forEach(found::add);
         }
         found.addAll(withQueued ? queued : List.of());
-        // The record in which a message has waited can outlast the message.
-        Map<String, Boolean> haveExpired =
-                queued.stream().collect(Collectors.toMap(MessageSearch::idOf, search::isExpired, Boolean::logicalAnd));
-        found.removeIf(record -> search.isExpired(record)
-                || (haveExpired.getOrDefault(MessageSearch.idOf(record), false) && !search.isWaiting(record)));
+        found.removeIf(search::isExpired);
         found.sort(Comparator.comparingLong(MessageRecord::physicalOffset));
         return found;
     }
