@@ -9,6 +9,7 @@ import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestCertificate;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Files;
@@ -80,13 +81,22 @@ class ConnectionsTest extends StarterFixture {
         keys.putAll(Map.of("listenPort", Integer.toString(port), "dataDir", directory + "/nameserver"));
         servers.push(NameServer.start(NameServerConfig.reader().flags(keys).build(), Clock.system()));
         common.putAll(Map.of(
-                "listenPort", Integer.toString(TestPorts.reserve()),
-                "namesrvAddr", "127.0.0.1:" + port,
-                "storePathRootDir", directory + "/broker",
-                "mappedFileSizeCommitLog", "16777216",
-                "mappedFileSizeConsumeQueue", "60000",
-                "maxHashSlotNum", "1000",
-                "maxIndexNum", "100000"));
+                "listenPort",
+                Integer.toString(TestPorts.reserve()),
+                "namesrvAddr",
+                "127.0.0.1:" + port,
+                "storePathRootDir",
+                directory + "/broker",
+                BusyMachine.WRITE_TIMEOUT_KEY,
+                BusyMachine.WRITE_TIMEOUT,
+                "mappedFileSizeCommitLog",
+                "16777216",
+                "mappedFileSizeConsumeQueue",
+                "60000",
+                "maxHashSlotNum",
+                "1000",
+                "maxIndexNum",
+                "100000"));
         servers.push(Broker.start(BrokerConfig.reader().flags(common).build(), Clock.system()));
     }
 

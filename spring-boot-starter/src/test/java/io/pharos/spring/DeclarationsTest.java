@@ -1,14 +1,22 @@
 package io.pharos.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.TopicDescription;
+import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
 import io.pharos.junit.PharosExtension;
+import io.pharos.testkit.TestPorts;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class DeclarationsTest extends StarterFixture {
@@ -54,6 +62,53 @@ class DeclarationsTest extends StarterFixture {
                 declaring(declared.withQueues(1).withAttribute("dedup.window", "1m"), 5),
                 3,
                 Map.of("dedup.window", "10m"));
+    }
+
+    @Test
+    @SuppressWarnings("try") // The second broker only has to run.
+    void stoppedBrokerDelaysOnlyWhatIsMissing(@TempDir Path directory) throws Exception {
+        PharosExtension servers = new PharosExtension().withTopic(topic, 1, Map.of());
+        try (PharosAdmin admin = PharosAdmin.builder(servers.nameServer())
+                .requestTimeout(TIMEOUT)
+                .connect()) {
+            BrokerConfig second = BrokerConfig.reader()
+                    .flags(Map.of(
+                            "brokerName", "broker-b",
+                            "bindAddress", "127.0.0.1",
+                            "listenPort", Integer.toString(TestPorts.reserve()),
+                            "metricsPort", "-1",
+                            "namesrvAddr", servers.nameServer(),
+                            "storePathRootDir", directory.toString(),
+                            "mappedFileSizeCommitLog", "16777216",
+                            "mappedFileSizeConsumeQueue", "60000",
+                            "maxHashSlotNum", "1000",
+                            "maxIndexNum", "100000"))
+                    .build();
+            try (Broker unused = Broker.start(second, Clock.system())) {
+                await().until(() -> servers.client().queues("SELF_TEST_TOPIC").size() == 2);
+                admin.topics().create(topic, 1);
+            }
+            await().untilAsserted(() -> assertThatThrownBy(admin.topics()::list).hasMessageContaining("broker-b"));
+            ApplicationContextRunner runner =
+                    application.withPropertyValues("pharos.name-server=" + servers.nameServer());
+
+            runner.withBean(DeclaredTopic.class, () -> DeclaredTopic.named("missing"))
+                    .run(context -> assertThat(context).getFailure().hasMessageContaining("broker-b"));
+            runner.withBean(
+                            DeclaredTopic.class,
+                            () -> DeclaredTopic.named(topic).withQueues(1))
+                    .withBean(DeclaredGroup.class, () -> DeclaredGroup.named("later"))
+                    .withBean(Listener.class)
+                    .run(context -> {
+                        assertThat(context).hasNotFailed();
+                        try (Broker unused = Broker.start(second, Clock.system())) {
+                            await().ignoreExceptions()
+                                    .until(() -> admin.groups().list().contains("later"));
+                        }
+                    });
+        } finally {
+            servers.stop();
+        }
     }
 
     @Test

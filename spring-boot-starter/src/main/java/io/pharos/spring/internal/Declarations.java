@@ -65,7 +65,9 @@ public final class Declarations implements SmartInitializingSingleton, Disposabl
                 if (properties.failFast() && !declarations.isUsable) {
                     throw new IllegalStateException(
                             "the declared topics and groups were not created: " + failure.getMessage()
-                                    + ". To start while the cluster is down, set pharos.fail-fast=false",
+                                    + (failure.getCause() instanceof AdminFailure
+                                            ? ""
+                                            : ". To start while the cluster is down, set pharos.fail-fast=false"),
                             failure);
                 }
                 StartRetry retry = new StartRetry("declared topics and groups", failure);
