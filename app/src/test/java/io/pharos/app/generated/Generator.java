@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 
 /** Makes a program from a seed. Each seed has its own features, kinds of step, weights and settings. */
 final class Generator {
-    /** Starting, checking and stopping the servers costs as much as about 60 steps. */
+    /** Long enough that starting and stopping the servers is not most of the cost. */
     private static final int STEPS = 150;
 
     private final Dice dice;

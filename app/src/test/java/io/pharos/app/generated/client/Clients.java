@@ -34,11 +34,11 @@ public final class Clients implements AutoCloseable {
     private final JavaClient java;
     private final GrpcClient grpc;
 
-    /** The route at the first gRPC send to each topic name. Brokers cache it for some real time. */
+    /** The route at the first gRPC send to each topic name; empty once it has changed. Brokers cache it for some real time. */
     private final Map<String, List<QueueRef>> cachedRoutes = new HashMap<>();
 
-    /** The topics and their routes when the Java client connected. */
-    private List<?> javaRoutes = List.of();
+    /** The topics and their routes when the Java client connected; null while it is not connected. */
+    private List<?> javaRoutes;
 
     private Kind kind = Kind.RAW;
 
@@ -65,15 +65,28 @@ public final class Clients implements AutoCloseable {
                 .toList();
     }
 
-    /** A client would follow a change of a route only after some real time, so a new one is started. */
-    public JavaClient java() {
-        List<?> now = model.topics().stream()
+    private List<?> routes() {
+        return model.topics().stream()
                 .map(topic -> List.of(topic, route(topic.name())))
                 .toList();
-        if (!now.equals(javaRoutes)) {
+    }
+
+    /** Call it after each step. A client would follow a change of a route only after some real time. */
+    public void followRoutes() {
+        if (javaRoutes != null && !javaRoutes.equals(routes())) {
             java.close();
+            javaRoutes = null;
+        }
+        cachedRoutes.replaceAll(
+                (name, cached) -> model.topic(name) != null && cached.equals(route(name)) ? cached : List.of());
+    }
+
+    /** The client that has the current routes. */
+    public JavaClient java() {
+        followRoutes();
+        if (javaRoutes == null) {
             model.topics().forEach(topic -> awaitRoute(topic.name()));
-            javaRoutes = now;
+            javaRoutes = routes();
         }
         return java;
     }
@@ -172,6 +185,6 @@ public final class Clients implements AutoCloseable {
     public void close() {
         java.close();
         grpc.close();
-        javaRoutes = List.of();
+        javaRoutes = null;
     }
 }

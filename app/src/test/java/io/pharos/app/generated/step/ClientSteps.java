@@ -4,6 +4,8 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.message.TransactionAdmin;
 import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.client.JavaClient;
+import io.pharos.app.generated.cluster.Patience;
+import io.pharos.app.generated.cluster.Settings;
 import io.pharos.app.generated.model.Deferred;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Group;
@@ -184,7 +186,8 @@ public final class ClientSteps {
 
         @Override
         public boolean isPossible(World world) {
-            return world.areAllUp() && !open(world).isEmpty();
+            // A check that must read the second tier is repeated only after the clock has moved.
+            return world.areAllUp() && !open(world).isEmpty() && !world.cluster.has(Settings.TIER);
         }
 
         @Override
@@ -216,10 +219,9 @@ public final class ClientSteps {
         }
 
         private static void awaitProducer(World world, List<Deferred> open, boolean isConnected) {
-            world.eventually(() -> open.forEach(half -> Rule.TRANSACTION.expect(
-                    "whether a producer is connected",
-                    world.tool().hasProducer(half.send().queue().broker()),
-                    isConnected)));
+            open.forEach(half -> Patience.until(
+                    "the producer has come or gone",
+                    () -> world.tool().hasProducer(half.send().queue().broker()) == isConnected));
         }
     }
 }

@@ -58,6 +58,7 @@ public final class World implements AutoCloseable {
     public void run(Step step) {
         model.advance(STEP_MILLIS);
         step.run(this);
+        clients.followRoutes();
         settle();
         RetentionSteps.followExpiry(this, step instanceof MachineSteps.Advance advance ? advance.minutes() : 0);
     }
@@ -79,7 +80,9 @@ public final class World implements AutoCloseable {
         for (Queue queue : model.deferred().dueQueues(model.now())) {
             if (isUp(queue.ref().broker())) {
                 String master = cluster.masterAddress(queue.ref().broker());
-                model.deferred().arrived(queue, tool().read(master, queue.ref(), queue.end()), model.now());
+                // A message that waited in the second tier arrives after its download.
+                eventually(() ->
+                        model.deferred().arrived(queue, tool().read(master, queue.ref(), queue.end()), model.now()));
             }
         }
     }
