@@ -71,6 +71,23 @@ final class FoundPrograms {
                     new SetOffset(GROUP, QUEUE, 0),
                     POP),
             single(
+                    "a commit after the last pop ends its receipts for good",
+                    SEND,
+                    POP,
+                    SEND,
+                    PULL,
+                    new SetOffset(GROUP, QUEUE, 0),
+                    POP),
+            single(
+                    "receipts that a commit has ended keep no message from expiring",
+                    new SetRetention(TOPIC, 1),
+                    SEND,
+                    new PassLongTime(35, false),
+                    POP,
+                    SEND,
+                    PULL,
+                    new PassLongTime(35, false)),
+            single(
                     "receipts of expired messages do not hold the offset",
                     new SetRetention(TOPIC, 1),
                     SEND,

@@ -114,11 +114,13 @@ final class PopOffsets {
                 : Math.max(min, store.maxOffset(topic, queue.queueId()) - 1);
     }
 
-    /** Moves a queue to an offset that a client has committed. One after the cursor is left to {@link #align}. */
+    /** Moves a queue to an offset that a client has committed. One after the cursor is left to {@link #align}, unless there are receipts to discard. */
     CompletableFuture<Void> followCommit(GroupQueue queue, long offset) {
         PopQueue known = state.find(queue);
         PopQueue.Position position = known == null ? null : known.position();
-        if (position == null || offset == position.consumed() || offset > position.cursor()) {
+        if (position == null
+                || offset == position.consumed()
+                || (offset > position.cursor() && position.leases() == 0)) {
             return CompletableFuture.completedFuture(null);
         }
         return moveTo(queue, offset);
