@@ -89,6 +89,14 @@ grpc:
   annotations: {}
   loadBalancerSourceRanges: []
 
+external:
+  # Opens node ports for remoting clients and tools outside Kubernetes. They reach the nodes under this name or address.
+  host: ""
+  # The first of six node ports: three for the name servers, then three for their controllers.
+  nameServerPort: 30876
+  # For each group, the first of as many node ports as it has replicas.
+  brokerPorts: {broker-a: 30911}
+
 console:
   # Runs the console. The Secret has the key users, a file that 'pharos console add-user' writes.
   usersSecret: ""

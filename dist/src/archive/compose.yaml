@@ -1,18 +1,18 @@
-# A name server and a broker for clients on this host. Run in the unpacked archive: docker compose up --build
+# A name server and a broker for clients on this host and in other containers. Run in the unpacked archive: docker compose up --build
 # A fixed project name keeps the volume when the directory changes with the version.
 name: pharos
 services:
   pharos:
     build: .
-    # Clients connect to brokerIP1: use "pharos" for clients in other containers.
+    # Other containers use pharos:9876. This host uses 127.0.0.1:9876, which leads to the port of the network "host".
     # operatorAllow=* lets everyone who reaches the ports administer the servers. Narrow it before you publish them.
     # The console starts once it has a user; docs/start/install.md shows how to add one.
-    command: ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1", "--set", "operatorAllow=*", "--console-listen", "0.0.0.0:8080", "--console-users", "console-users"]
+    command: ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=pharos", "--set", "advertisedAddresses=host=127.0.0.1:10911", "--set", "nameserver.networkListeners=host=9877", "--set", "operatorAllow=*", "--console-listen", "0.0.0.0:8080", "--console-users", "console-users"]
     hostname: pharos
     ports:
       - "127.0.0.1:8080:8080"
       - "127.0.0.1:8081:8081"
-      - "127.0.0.1:9876:9876"
+      - "127.0.0.1:9876:9877"
       - "127.0.0.1:10909:10909"
       - "127.0.0.1:10911:10911"
     volumes:

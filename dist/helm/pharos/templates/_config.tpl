@@ -44,6 +44,16 @@ enableControllerInNamesrv=true
 controllerDLegerPeers={{ join ";" $peers }}
 controllerRaftTls={{ not (empty .Values.tls.secret) }}
 {{- end }}
+{{- with (.Values.external | default dict).host }}
+networkListeners=outside=9877
+{{- if gt (int $.Values.replicas) 1 }}
+{{- $aliases := list }}
+{{- range $i, $address := splitList ";" (include "pharos.addresses" (list $ "nameserver" 3 9878)) }}
+{{- $aliases = append $aliases (printf "outside/%s=%s:%d" $address $.Values.external.host (add $.Values.external.nameServerPort 3 $i)) }}
+{{- end }}
+networkAliases={{ join ";" $aliases }}
+{{- end }}
+{{- end }}
 {{- include "pharos.conf.custom" .Values.nameServer.config }}
 {{- end }}
 

@@ -58,6 +58,10 @@ containers:
       - {name: GROUP, value: {{ quote .suffix }}}
       - {name: NAME_SERVERS, value: {{ $prefix }}-nameserver.{{ $domain }}}
       - {name: UPDATED_NAME_SERVERS, value: {{ $prefix }}-updated.{{ $domain }}}
+      {{- if ($all.external | default dict).host }}
+      - {name: EXTERNAL_HOST, value: {{ quote $all.external.host }}}
+      - {name: FIRST_EXTERNAL_PORT, value: {{ get $all.external.brokerPorts .suffix | int | quote }}}
+      {{- end }}
       {{- end }}
       {{- if $tier.url }}
       - {name: TIER_URL, value: {{ dig "groupUrls" .suffix (print (trimSuffix "/" $tier.url) "/" .suffix) $tier | quote }}}

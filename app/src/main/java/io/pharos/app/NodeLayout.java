@@ -1,12 +1,16 @@
 package io.pharos.app;
 
+import io.pharos.nameserver.config.NameServerKeys;
+import io.pharos.server.config.ConfigKey;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.server.config.ServerKeys;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,6 +26,7 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
     private static final int STRIDE = 10;
     private static final int CONTROLLER_OFFSET = 2;
     private static final int MAX_PORT = 65_535;
+    private static final Pattern LAST_PORT = Pattern.compile("\\d+(?=\\s*(;|$))");
 
     /** Whether every node has valid, fixed ports. */
     boolean fits() {
@@ -62,6 +67,10 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         if (broker.isSet(BrokerKeys.GRPC_ADVERTISED_PORT)) {
             flags.put("grpcAdvertisedPort", optionalPort(broker.whole(BrokerKeys.GRPC_ADVERTISED_PORT), node));
         }
+        for (ConfigKey<String> key : List.of(BrokerKeys.ADVERTISED_ADDRESSES, BrokerKeys.GRPC_ADVERTISED_ADDRESSES)) {
+            flags.put(key.name(), withPorts(broker.get(key), node));
+        }
+        flags.put(prefix + "networkListeners", withPorts(nameServer.get(NameServerKeys.NETWORK_LISTENERS), node));
         flags.put("storePathRootDir", store.toString());
         flags.put("storePathCommitLog", store.resolve("commitlog").toString());
         flags.put("enableControllerMode", "true");
@@ -74,6 +83,11 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         flags.put(prefix + "controllerDLegerSelfId", "n" + node);
         flags.put(prefix + "controllerRaftPortOffset", "1");
         return new StandaloneConfig(cluster.file(), flags, directory(node));
+    }
+
+    /** Moves the port at the end of each entry of a list to that of a node. */
+    private static String withPorts(String list, int node) {
+        return LAST_PORT.matcher(list).replaceAll(port -> optionalPort(Integer.parseInt(port.group()), node));
     }
 
     private static String optionalPort(int first, int node) {

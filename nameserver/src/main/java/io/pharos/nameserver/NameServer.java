@@ -1,5 +1,7 @@
 package io.pharos.nameserver;
 
+import io.pharos.nameserver.internal.NetworkSettings;
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
@@ -122,7 +124,8 @@ public final class NameServer implements AutoCloseable {
         OperatorCheck operators = access.operatorCheck(config, client, routes);
         peers = PeerSetup.of(config, client, access.peerCredential(), fences, routes, clock, fenceLoop);
         roster = RosterSetup.open(directory.path(), routes, peers, metrics, clock, fenceLoop);
-        watch = WatchSetup.start(config, routes, clock, timer);
+        AddressAliases aliases = new AddressAliases(NetworkSettings.of(config), kv);
+        watch = WatchSetup.start(config, routes, aliases, clock, timer);
         connections = new OpenConnections(routes::connectionClosed, routes::connectionLost);
         probes = new Probes(connections, Duration.ofMillis(config.get(ServerKeys.LOSS_MILLIS)));
         snapshot = newSnapshot(clock);
@@ -141,9 +144,10 @@ public final class NameServer implements AutoCloseable {
                 metrics,
                 access.rules()::gate,
                 logLimiter,
-                new Internals(new Health(this::lacksQuorum, this::failingJobs), operators, roster.membership()));
+                new Internals(new Health(this::lacksQuorum, this::failingJobs), operators, roster.membership(), aliases));
         server = RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
                 .name("nameserver")
+                .furtherPorts("port in networkListeners", NetworkSettings.of(config).networksByPort().keySet())
                 .listener(connections)
                 .listener(watch)
                 .observer(metrics)

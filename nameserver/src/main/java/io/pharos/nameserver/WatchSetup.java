@@ -1,5 +1,7 @@
 package io.pharos.nameserver;
 
+import io.pharos.nameserver.internal.NetworkRoutes;
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.nameserver.config.NameServerConfig;
@@ -16,7 +18,7 @@ final class WatchSetup {
     private WatchSetup() {}
 
     /** Creates a route watch that listens for changes of these routes. */
-    static RouteWatch start(NameServerConfig config, Routes routes, Clock clock, Scheduler scheduler) {
+    static RouteWatch start(NameServerConfig config, Routes routes, AddressAliases aliases, Clock clock, Scheduler scheduler) {
         WatchLimits limits = new WatchLimits(
                 config.whole(NameServerKeys.WATCH_TOPICS),
                 config.whole(NameServerKeys.WATCH_SUBSCRIPTIONS),
@@ -25,7 +27,7 @@ final class WatchSetup {
                 Duration.ofMillis(config.get(NameServerKeys.WATCH_COALESCE_MILLIS)),
                 WatchLimits.DEFAULT.patience());
         RouteWatch watch =
-                new RouteWatch(routes, limits, config.get(NameServerKeys.ANSWER_CACHE_BYTES) / 4, clock, scheduler);
+                new RouteWatch(new NetworkRoutes(routes, aliases), limits, config.get(NameServerKeys.ANSWER_CACHE_BYTES) / 4, clock, scheduler);
         routes.onChange(watch::changed);
         scheduler.every(STUCK_PERIOD, watch::closeStuck);
         return watch;

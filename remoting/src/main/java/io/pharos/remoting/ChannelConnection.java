@@ -59,6 +59,11 @@ final class ChannelConnection implements Connection, PausableConnection {
     }
 
     @Override
+    public int localPort() {
+        return context.channel().localAddress() instanceof InetSocketAddress own ? own.getPort() : 0;
+    }
+
+    @Override
     public String peer() {
         return peer;
     }

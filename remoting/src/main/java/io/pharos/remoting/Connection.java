@@ -24,6 +24,11 @@ public interface Connection {
         return peer.substring(0, Math.max(0, peer.lastIndexOf(':')));
     }
 
+    /** The port on this side; 0 if there is no socket. */
+    default int localPort() {
+        return 0;
+    }
+
     /**
      * Whether the list contains every address of this connection: that of its socket, and the source in its PROXY
      * protocol header, which anyone who reaches the port can forge. False if a PROXY header names no source.

@@ -72,7 +72,7 @@ public final class RemotingServer implements AutoCloseable {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final Accept accept;
     private final Channel listening;
-    private final @Nullable Channel secondListener;
+    private final List<Channel> furtherListeners = new ArrayList<>();
 
     private RemotingServer(Builder builder) throws IOException {
         config = builder.config;
@@ -115,8 +115,13 @@ public final class RemotingServer implements AutoCloseable {
         }
         try {
             ServerBootstrap bootstrap = bootstrap(transport);
-            listening = bind(bootstrap, config.listenPort());
-            secondListener = builder.secondPort > 0 ? bindSecondPort(bootstrap, builder.secondPort) : null;
+            listening = bind(bootstrap, config.listenPort(), "listenPort");
+            for (int port : builder.furtherPorts) {
+                furtherListeners.add(bind(bootstrap, port, builder.furtherPortsKey));
+            }
+            if (builder.secondPort > 0) {
+                bindSecondPort(bootstrap, builder.secondPort);
+            }
         } catch (IOException | RuntimeException failure) {
             tasks.forEach(Scheduler.Cancellation::cancel);
             Future<?> unused = acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -251,9 +256,9 @@ public final class RemotingServer implements AutoCloseable {
         // On GO_AWAY, an Apache RocketMQ client reconnects and abandons the old connection with its pending requests.
         // So send it only if there is time to respond to all of them.
         shared.goingAway().set(!immediate);
-        if (secondListener != null) {
-            // Both ports use the same thread, so this one closes first.
-            ChannelFuture unused = secondListener.close();
+        for (Channel further : furtherListeners) {
+            // All ports use the same thread, so these close first.
+            ChannelFuture unused = further.close();
         }
         listening.close().addListener(closed -> {
             if (immediate) {
@@ -315,25 +320,24 @@ public final class RemotingServer implements AutoCloseable {
         return bootstrap.childHandler(accept);
     }
 
-    private Channel bind(ServerBootstrap bootstrap, int port) throws BindFailed {
+    private Channel bind(ServerBootstrap bootstrap, int port, String key) throws BindFailed {
         ChannelFuture bound = bootstrap.bind(config.bindAddress(), port).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new BindFailed(
-                    config.bindAddress(), port, new BindFailed.Setting("bindAddress", "listenPort", ""), bound.cause());
+                    config.bindAddress(), port, new BindFailed.Setting("bindAddress", key, ""), bound.cause());
         }
         return bound.channel();
     }
 
-    private @Nullable Channel bindSecondPort(ServerBootstrap bootstrap, int port) {
+    private void bindSecondPort(ServerBootstrap bootstrap, int port) {
         try {
-            return bind(bootstrap, port);
+            furtherListeners.add(bind(bootstrap, port, "listenPort"));
         } catch (BindFailed taken) {
             LOG.warn(
                     "second port not bound, clients that use it cannot connect address=[{}] port=[{}] reason=[{}]",
                     config.bindAddress(),
                     port,
                     String.valueOf(taken.getCause()));
-            return null;
         }
     }
 
@@ -488,6 +492,8 @@ public final class RemotingServer implements AutoCloseable {
         private RemotingObserver observer = RemotingObserver.NONE;
         private String name = "remoting";
         private int secondPort;
+        private String furtherPortsKey = "";
+        private Set<Integer> furtherPorts = Set.of();
 
         private Builder(RemotingServerConfig config, RequestTable table, Clock clock, Scheduler scheduler) {
             this.config = config;
@@ -511,6 +517,13 @@ public final class RemotingServer implements AutoCloseable {
         /** Also listens on a second port, with the same settings; 0 for none. A failure to bind it is only logged. */
         public Builder secondPort(int port) {
             secondPort = port;
+            return this;
+        }
+
+        /** Also listens on these ports, with the same settings. A failure to bind one fails the start, and names the key. */
+        public Builder furtherPorts(String key, Set<Integer> ports) {
+            furtherPortsKey = key;
+            furtherPorts = Set.copyOf(ports);
             return this;
         }
 

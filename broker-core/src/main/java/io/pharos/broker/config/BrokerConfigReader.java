@@ -1,5 +1,6 @@
 package io.pharos.broker.config;
 
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.LiteKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
@@ -263,6 +264,9 @@ public final class BrokerConfigReader {
                 BrokerKeys.MESSAGE_DELAY_LEVEL,
                 () -> DelayLevels.parse(config.get(BrokerKeys.MESSAGE_DELAY_LEVEL)),
                 problems);
+        for (ConfigKey<String> key : List.of(BrokerKeys.ADVERTISED_ADDRESSES, BrokerKeys.GRPC_ADVERTISED_ADDRESSES)) {
+            checkParses(key, () -> Networks.addresses(config.get(key)), problems);
+        }
         checkParses(BrokerKeys.DELETE_WHEN, () -> LiveSettings.of(config), problems);
         checkParses(BrokerKeys.MAX_INDEX_NUM, () -> BrokerConfig.keyIndex(config), problems);
         String log = config.get(BrokerKeys.STORE_PATH_COMMIT_LOG);

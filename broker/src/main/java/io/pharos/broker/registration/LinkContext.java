@@ -12,6 +12,7 @@ import java.util.random.RandomGenerator;
 /**
  * The dependencies that all links to name servers share.
  *
+ * @param networks the value of {@code advertisedAddresses}
  * @param encoder builds the registrations
  * @param orderTopics receives the table of ordered topics from responses
  * @param scheduler the thread on which all work of the links runs
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
  */
 record LinkContext(
         Supplier<RegistrationProfile> profile,
+        Supplier<String> networks,
         RegistrationEncoder encoder,
         Consumer<SortedMap<String, String>> orderTopics,
         NameServerConnector connector,

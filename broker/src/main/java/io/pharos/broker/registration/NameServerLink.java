@@ -1,5 +1,6 @@
 package io.pharos.broker.registration;
 
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.protocol.frame.Command;
@@ -264,9 +265,9 @@ final class NameServerLink {
         });
     }
 
-    private RegisterBroker request(EncodedRegistration.Body body) {
+    private Request request(EncodedRegistration.Body body) {
         BrokerIdentity self = context.self();
-        return new RegisterBroker(
+        Request request = new RegisterBroker(
                 self.name(),
                 self.address(),
                 self.cluster(),
@@ -278,6 +279,8 @@ final class NameServerLink {
                 body.crc32(),
                 context.profile().get().zone(),
                 body.bytes().duplicate());
+        String networks = context.networks().get();
+        return networks.isBlank() ? request : Networks.withField(request, Networks.ADDRESSES, networks);
     }
 
     private void accepted(EncodedRegistration registration, Command response) {

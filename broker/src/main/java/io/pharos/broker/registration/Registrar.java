@@ -73,6 +73,7 @@ public final class Registrar {
     private PendingTopics pending = PendingTopics.NOTHING;
 
     private volatile RegistrationProfile profile;
+    private volatile String networks = "";
     private Scheduler.@Nullable Cancellation discovering;
     private boolean flushScheduled;
     private boolean unregistering;
@@ -99,6 +100,7 @@ public final class Registrar {
         this.profile = new RegistrationProfile(self, null, settings, 0, null, response -> {});
         this.context = new LinkContext(
                 () -> profile,
+                () -> networks,
                 encoder,
                 orderTopics,
                 tools.connector,
@@ -157,6 +159,11 @@ public final class Registrar {
             }
             discovering = scheduler.every(settings.lookup(), discovery::refresh);
         }
+    }
+
+    /** Sets the broker's addresses in other networks, as {@code advertisedAddresses} lists them. Call it before the start. */
+    public void advertise(String addresses) {
+        networks = addresses;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.pharos.grpc.internal;
 
+import io.pharos.protocol.internal.network.Networks;
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.AddressScheme;
 import apache.rocketmq.v2.Assignment;
@@ -23,6 +24,7 @@ import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -98,11 +100,12 @@ final class Routes {
             boolean repeat = proxy
                     ? accessPoint.getAddressesCount() > 0
                     : masters.size() == 1 && masters.get(0).isSelf && accessPoint.getAddressesCount() == 1;
+            String network = networkOf(accessPoint, core.grpcEndpoint(topic));
             return masters.stream()
                     .flatMap(master -> queuesOf(
                             master,
                             resource,
-                            repeat ? accessPoint : endpointsOf(proxy ? core.grpcEndpoint(topic) : master.endpoint)))
+                            repeat ? accessPoint : endpointsOf(proxy ? core.grpcEndpoint(topic) : master.endpoint, network)))
                     .toList();
         });
     }
@@ -171,12 +174,24 @@ final class Routes {
         };
     }
 
-    private static Endpoints endpointsOf(GetGrpcEndpoint.Answer endpoint) {
-        String host = endpoint.host();
+    /** The network in which this broker has advertised an address of the client's access point; empty for its own. */
+    private static String networkOf(Endpoints accessPoint, GetGrpcEndpoint.Answer own) {
+        return Networks.addresses(own.networks()).entrySet().stream()
+                .filter(alias -> accessPoint.getAddressesList().stream()
+                        .anyMatch(used -> alias.getValue().equalsIgnoreCase(used.getHost() + ":" + used.getPort())))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static Endpoints endpointsOf(GetGrpcEndpoint.Answer endpoint, String network) {
+        String address = Networks.addresses(endpoint.networks()).getOrDefault(network, endpoint.host() + ":" + endpoint.port());
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, colon);
         AddressScheme ip = host.contains(":") ? AddressScheme.IPv6 : AddressScheme.IPv4;
         return Endpoints.newBuilder()
                 .setScheme(InetAddresses.isInetAddress(host) ? ip : AddressScheme.DOMAIN_NAME)
-                .addAddresses(Address.newBuilder().setHost(host).setPort(endpoint.port()))
+                .addAddresses(Address.newBuilder().setHost(host).setPort(Integer.parseInt(address.substring(colon + 1))))
                 .build();
     }
 }

@@ -67,7 +67,7 @@ class ChartTest {
 
     @Test
     void valuesOfAnOlderChartStillRender() {
-        assertThat(helm.render("--set=tier=null,podAnnotations=null,podSecurityContext=null,serviceAccountName=null"))
+        assertThat(helm.render("--set=external=null,tier=null,podAnnotations=null,podSecurityContext=null,serviceAccountName=null"))
                 .isEqualTo(helm.render());
     }
 
@@ -76,6 +76,20 @@ class ChartTest {
         assertThat(Helm.all(helm.render(), "StatefulSet"))
                 .extracting(set -> set.text("spec.template.spec.containers.0.readinessProbe.initialDelaySeconds"))
                 .containsExactly("30", "30");
+    }
+
+    @Test
+    void eachPodGetsTheNodePortThatItAdvertises() {
+        List<Node> release = helm.render(Helm.SECURED, "--set=external.host=mq.test");
+
+        assertThat(Helm.find(release, "Service", "pharos-broker-a-2-external").text("spec.ports.0.nodePort"))
+                .isEqualTo("30913");
+        assertThat(Helm.find(release, "StatefulSet", "pharos-broker-a").toString())
+                .contains("mq.test", "30911");
+        assertThat(Helm.find(release, "Service", "pharos-nameserver-1-external").toString())
+                .contains("port=9877, nodePort=30877", "port=9878, nodePort=30880");
+        assertThat(Helm.find(release, "ConfigMap", "pharos-conf").map("data").get("nameserver.conf"))
+                .contains("networkListeners=outside=9877", ":9878=mq.test:30880;outside/pharos-nameserver-2.");
     }
 
     @Test

@@ -35,6 +35,7 @@ public final class Lab implements AutoCloseable {
     private final List<String> clientOptions;
     private final Deque<Runnable> endings = new ArrayDeque<>();
     private int started;
+    private List<String> clientPrefix = List.of();
 
     /**
      * A lab with an empty directory.
@@ -103,6 +104,15 @@ public final class Lab implements AutoCloseable {
     public Standalone standalone(String... options) {
         Standalone standalone = Standalone.start(home("standalone"), ownClasspath(), List.of(options));
         return keep(standalone, standalone::close);
+    }
+
+    /** Starts further clients of Apache RocketMQ after a prefix, such as one that enters a network namespace. */
+    public void runClientsAfter(List<String> prefix) {
+        clientPrefix = prefix;
+    }
+
+    List<String> clientPrefix() {
+        return clientPrefix;
     }
 
     /** Starts the {@code pharos} command. Its output goes to {@code output.log}. */
@@ -321,7 +331,7 @@ public final class Lab implements AutoCloseable {
         options.add("-Xmx256m");
         options.addAll(clientOptions);
         ChildJvm.Launch launch =
-                new ChildJvm.Launch(prefix, home, release.agentClasspath(), options, mainClass, arguments);
+                new ChildJvm.Launch(prefix.isEmpty() ? clientPrefix : prefix, home, release.agentClasspath(), options, mainClass, arguments);
         return ChildJvm.start(launch, false);
     }
 

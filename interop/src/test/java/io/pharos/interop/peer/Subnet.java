@@ -89,6 +89,15 @@ public final class Subnet implements AutoCloseable {
         return List.of("ip", "netns", "exec", name(host));
     }
 
+    /** Moves a host to another address range, and gives a second host an address in both. Returns that address. */
+    public String moveToSecondNetwork(int host, int second) {
+        String range = "10.215." + number + ".";
+        ip("-n " + name(host) + " addr flush dev eth0");
+        ip("-n " + name(host) + " addr add " + range + "2/24 dev eth0");
+        ip("-n " + name(second) + " addr add " + range + "1/24 dev eth0");
+        return range + 1;
+    }
+
     /** Silently drops all packets from and to a host. */
     public void isolate(int host) {
         ip("-n " + name("hub") + " link set port" + host + " nomaster");

@@ -1,5 +1,6 @@
 package io.pharos.nameserver.config;
 
+import io.pharos.nameserver.internal.NetworkSettings;
 import io.pharos.controller.internal.ControllerKeys;
 import io.pharos.protocol.route.Names;
 import io.pharos.server.config.ConfigKey;
@@ -103,6 +104,11 @@ public final class NameServerConfigReader {
         }
         checkProbeResponseTime(config, problems);
         checkPeers(config, problems);
+        try {
+            NetworkSettings.of(config);
+        } catch (IllegalArgumentException invalid) {
+            problems.add(String.valueOf(invalid.getMessage()));
+        }
         return problems;
     }
 

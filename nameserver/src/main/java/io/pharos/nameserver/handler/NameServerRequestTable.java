@@ -2,6 +2,8 @@ package io.pharos.nameserver.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
+import io.pharos.nameserver.internal.NetworkSettings;
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
@@ -134,7 +136,7 @@ public final class NameServerRequestTable {
             BooleanSupplier lacksQuorum,
             OperatorCheck check) {
         Membership membership = new Membership(RosterStore.inMemory(Clock.system()), subjects.routes(), Clock.system());
-        Internals internals = new Internals(new Health(lacksQuorum, List::of), check, membership);
+        Internals internals = new Internals(new Health(lacksQuorum, List::of), check, membership, new AddressAliases(NetworkSettings.NONE, subjects.kv()));
         return of(subjects, pools, registrations, gates, logLimiter, internals);
     }
 
@@ -152,31 +154,31 @@ public final class NameServerRequestTable {
         KvStore kv = subjects.kv();
         ConfigStore<LiveSettings> config = subjects.config();
         Executor admin = pools.admin();
-        QueryHandlers query = new QueryHandlers(routes, config);
+        QueryHandlers query = new QueryHandlers(routes, config, internals.aliases());
         BrokerHandlers broker = new BrokerHandlers(routes, subjects.owners(), membership);
         KvHandlers store = new KvHandlers(kv, logLimiter);
         ConfigHandlers settings = new ConfigHandlers(config);
         FenceHandlers fences = new FenceHandlers(subjects.fencing(), health);
         PeerHandlers peers = new PeerHandlers(subjects.fellows());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
-        WatchHandlers watches = new WatchHandlers(subjects.watch(), health.lacksQuorum());
+        WatchHandlers watches = new WatchHandlers(subjects.watch(), health.lacksQuorum(), internals.aliases());
         return new Changes(internals.operators(), admin)
                 .of(broker, fences, store, settings, membership)
                 .onEventLoop(GetRouteInfo.SPEC, answering(query::route))
                 .onEventLoop(
                         RegisterBroker.SPEC,
                         new RegisterBrokerHandler(
-                                routes, kv, config, subjects.owners(), pools.decoding(), registrations, membership))
+                                routes, kv, config, subjects.owners(), pools.decoding(), registrations, internals))
                 .onEventLoop(BrokerHeartbeat.SPEC, answering(broker::heartbeat))
                 .onEventLoop(QueryDataVersion.SPEC, answering(broker::dataVersion))
                 .onEventLoop(UnregisterBroker.SPEC, broker::unregister)
                 .onEventLoop(GetBrokerMemberGroup.SPEC, answering((request, on) -> query.memberGroup(request)))
                 .onEventLoop(GetKvConfig.SPEC, answering((request, on) -> store.get(request)))
                 .on(admin, RegisterTopic.SPEC, broker::registerTopic)
-                .on(admin, GetBrokerClusterInfo.SPEC, answering((request, on) -> query.clusterInfo()))
+                .on(admin, GetBrokerClusterInfo.SPEC, answering((request, on) -> query.clusterInfo(on)))
                 .on(admin, GetAllTopicList.SPEC, answering((request, on) -> query.allTopics()))
                 .on(admin, GetTopicsByCluster.SPEC, answering((request, on) -> query.topicsOf(request.cluster())))
-                .on(admin, GetSystemTopicList.SPEC, answering((request, on) -> query.systemTopics()))
+                .on(admin, GetSystemTopicList.SPEC, answering((request, on) -> query.systemTopics(on)))
                 .on(admin, GetUnitTopicList.SPEC, answering((request, on) -> query.unitTopics(UnitFilter.UNIT)))
                 .on(
                         admin,

@@ -1,5 +1,9 @@
 package io.pharos.nameserver.handler;
 
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.nameserver.internal.NetworkRoutes;
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.RouteQuery;
@@ -36,29 +40,53 @@ final class QueryHandlers {
 
     private final Routes routes;
     private final ConfigStore<LiveSettings> config;
+    private final AddressAliases aliases;
+    private final NetworkRoutes networks;
 
-    QueryHandlers(Routes routes, ConfigStore<LiveSettings> config) {
+    QueryHandlers(Routes routes, ConfigStore<LiveSettings> config, AddressAliases aliases) {
+        this.aliases = aliases;
+        networks = new NetworkRoutes(routes, aliases);
         this.routes = routes;
         this.config = config;
     }
 
     Reply route(GetRouteInfo request, Exchange exchange) {
-        return routes.route(
-                query(
-                        request.topic(),
-                        request.acceptStandardJsonOnly(),
-                        request.zoneMode(),
-                        request.zoneName(),
-                        exchange.command().version()),
-                request.revision());
+        RouteQuery query = query(
+                request.topic(),
+                request.acceptStandardJsonOnly(),
+                request.zoneMode(),
+                request.zoneName(),
+                exchange.command().version(),
+                networkOf(exchange));
+        return withAliases(networks.translate(query, routes.route(query, request.revision())), exchange);
+    }
+
+    /** The network whose addresses a response lists; null for the servers' own. */
+    private @Nullable String networkOf(Exchange exchange) {
+        String network = aliases.networkOf(exchange.connection());
+        return network == null || wantsOwnAddresses(exchange) ? null : network;
+    }
+
+    private static boolean wantsOwnAddresses(Exchange exchange) {
+        return exchange.command().ext().get(Networks.OWN_ADDRESSES) != null;
+    }
+
+    /** Our tools compare addresses with those that brokers and controllers report, so they translate only when they connect. */
+    private Reply withAliases(Reply reply, Exchange exchange) {
+        String network = aliases.networkOf(exchange.connection());
+        if (network == null || !wantsOwnAddresses(exchange)) {
+            return reply;
+        }
+        ExtFields ext = Networks.plus(reply.ext(), Networks.ALIASES, Networks.format(aliases.in(network)));
+        return new Reply(reply.code(), reply.remark(), ext, reply.body());
     }
 
     /** Interprets the fields of a route query for the sender's version. Rejects a zone name that is too long. */
     static RouteQuery query(
-            String topic, boolean acceptStandardJsonOnly, boolean zoneMode, @Nullable String zone, int version) {
+            String topic, boolean acceptStandardJsonOnly, boolean zoneMode, @Nullable String zone, int version, @Nullable String network) {
         boolean strict = version >= FIRST_STANDARD_VERSION || acceptStandardJsonOnly;
         if (!zoneMode || zone == null || zone.isBlank()) {
-            return new RouteQuery(topic, strict, null);
+            return new RouteQuery(topic, strict, null, network);
         }
         if (zone.length() > MAX_ZONE) {
             // Responses are cached by zone, and each watch subscription stores its zone.
@@ -67,17 +95,17 @@ final class QueryHandlers {
                     "header field __ZONE_NAME is [" + Quoted.bounded(zone) + "]; it may have " + MAX_ZONE
                             + " characters");
         }
-        return new RouteQuery(topic, strict, zone);
+        return new RouteQuery(topic, strict, zone, network);
     }
 
-    Reply clusterInfo() {
+    Reply clusterInfo(Exchange exchange) {
         SortedMap<String, BrokerData> brokers = new TreeMap<>();
         SortedMap<String, SortedSet<String>> clusters = new TreeMap<>();
         for (Group group : routes.groups()) {
-            brokers.put(group.name(), group.data());
+            brokers.put(group.name(), networks.translate(networkOf(exchange), group.data()));
             clusters.computeIfAbsent(group.cluster(), none -> new TreeSet<>()).add(group.name());
         }
-        return Reply.ok(new ClusterInfo(brokers, clusters).encode(JsonDialect.STANDARD));
+        return withAliases(Reply.ok(new ClusterInfo(brokers, clusters).encode(JsonDialect.STANDARD)), exchange);
     }
 
     Reply memberGroup(GetBrokerMemberGroup request) {
@@ -105,9 +133,11 @@ final class QueryHandlers {
         return list(routes.unitTopics(filter));
     }
 
-    Reply systemTopics() {
+    Reply systemTopics(Exchange exchange) {
         SystemTopics system = routes.systemTopics();
-        return Reply.ok(new TopicList(system.topics(), system.brokerAddress()).encode());
+        String network = networkOf(exchange);
+        String broker = system.brokerAddress();
+        return Reply.ok(new TopicList(system.topics(), network == null || broker == null ? broker : aliases.in(network, broker)).encode());
     }
 
     private static Reply list(List<String> topics) {

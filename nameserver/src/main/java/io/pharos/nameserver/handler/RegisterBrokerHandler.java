@@ -1,5 +1,8 @@
 package io.pharos.nameserver.handler;
 
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.nameserver.internal.Internals;
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
@@ -25,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles REGISTER_BROKER (103). An unchanged registration is handled on the event loop. Any other is decoded on a
@@ -39,6 +43,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
     private final LongFunction<Executor> decoding;
     private final RegistrationObserver observer;
     private final Membership membership;
+    private final AddressAliases aliases;
 
     RegisterBrokerHandler(
             Routes routes,
@@ -47,8 +52,9 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             Ownership owners,
             LongFunction<Executor> decoding,
             RegistrationObserver observer,
-            Membership membership) {
-        this.membership = membership;
+            Internals internals) {
+        membership = internals.membership();
+        aliases = internals.aliases();
         this.routes = routes;
         this.kv = kv;
         this.config = config;
@@ -63,7 +69,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         int version = exchange.command().version();
         long connection = exchange.connection().id();
         RegistrationHeader header = header(request, version);
-        RegistrationResult same = routes.unchanged(header, request.body(), connection);
+        RegistrationResult same = aliases.isStored(request.brokerAddr(), networksOf(exchange)) ? routes.unchanged(header, request.body(), connection) : null;
         if (same != null) {
             observer.registered(Outcome.UNCHANGED, request.body().remaining());
             return CompletableFuture.completedFuture(reply(same));
@@ -83,6 +89,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         try {
             RegistrationDecoder.Decoded decoded =
                     decode(request, exchange.command().version(), header.identity());
+            aliases.store(request.brokerAddr(), networksOf(exchange));
             Origin origin = new Origin(connection, exchange.connection()::isOpen);
             RegistrationResult result = membership.register(
                     header.identity(),
@@ -96,6 +103,10 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         } catch (RuntimeException failure) {
             refuse(request, header.identity(), connection, failure, response);
         }
+    }
+
+    private static @Nullable String networksOf(Exchange exchange) {
+        return exchange.command().ext().get(Networks.ADDRESSES);
     }
 
     private void refuse(

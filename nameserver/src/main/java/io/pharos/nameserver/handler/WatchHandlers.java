@@ -1,5 +1,6 @@
 package io.pharos.nameserver.handler;
 
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.protocol.extension.UnwatchRoutes;
 import io.pharos.protocol.extension.WatchRoutes;
@@ -13,8 +14,10 @@ import java.util.function.BooleanSupplier;
 final class WatchHandlers {
     private final RouteWatch watch;
     private final BooleanSupplier lacksQuorum;
+    private final AddressAliases aliases;
 
-    WatchHandlers(RouteWatch watch, BooleanSupplier lacksQuorum) {
+    WatchHandlers(RouteWatch watch, BooleanSupplier lacksQuorum, AddressAliases aliases) {
+        this.aliases = aliases;
         this.watch = watch;
         this.lacksQuorum = lacksQuorum;
     }
@@ -32,7 +35,8 @@ final class WatchHandlers {
                                 request.acceptStandardJsonOnly(),
                                 request.zoneMode(),
                                 request.zoneName(),
-                                exchange.command().version())));
+                                exchange.command().version(),
+ aliases.networkOf(exchange.connection()))));
     }
 
     Reply unwatch(UnwatchRoutes request, Exchange exchange) {

@@ -1,5 +1,6 @@
 package io.pharos.protocol.extension;
 
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
@@ -32,14 +33,20 @@ public record GetGrpcEndpoint(String topic) implements Request {
      *
      * @param port 0 if the broker does not serve gRPC
      * @param messageType the topic's attribute {@code message.type}; empty if it has none
+     * @param networks its endpoints in other networks, as {@code grpcAdvertisedAddresses} lists them
      */
-    public record Answer(String host, int port, String messageType) {
+    public record Answer(String host, int port, String messageType, String networks) {
+        public Answer(String host, int port, String messageType) {
+            this(host, port, messageType, "");
+        }
+
         public static Answer from(ExtFields ext) {
             FieldReader fields = new FieldReader("response to GET_GRPC_ENDPOINT", ext);
             return new Answer(
                     fields.text("host"),
                     fields.intOr("port", 0),
-                    Objects.requireNonNullElse(fields.optionalText("messageType"), ""));
+                    Objects.requireNonNullElse(fields.optionalText("messageType"), ""),
+ Objects.requireNonNullElse(fields.optionalText(Networks.ADDRESSES), ""));
         }
 
         public ExtFields toExt() {
@@ -47,6 +54,7 @@ public record GetGrpcEndpoint(String topic) implements Request {
                     .put("host", host)
                     .put("port", port)
                     .put("messageType", messageType)
+ .put(Networks.ADDRESSES, networks.isEmpty() ? null : networks)
                     .build();
         }
     }

@@ -3,6 +3,8 @@ package io.pharos.admin.internal.rpc;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.protocol.auth.Credential;
@@ -51,6 +53,10 @@ public final class AdminClient implements AutoCloseable {
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> new Thread(task, "admin-worker"));
     private final RemotingClient client;
     private final @Nullable StallDetector stalls;
+
+    /** How this host reaches a server's address, if the name servers see it in another network. */
+    private final Map<String, String> aliases = new ConcurrentHashMap<>();
+
     private volatile Set<String> leftOut = Set.of();
 
     public AdminClient(AdminConfig config, Clock clock) {
@@ -195,9 +201,20 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private CompletableFuture<Command> send(String address, Request request) {
+        if (request instanceof GetBrokerClusterInfo || request instanceof GetRouteInfo) {
+            return sendSigned(address, Networks.withField(request, Networks.OWN_ADDRESSES, "true"))
+                    .thenApply(response -> {
+                        aliases.putAll(Networks.pairs(requireNonNullElse(response.ext().get(Networks.ALIASES), "")));
+                        return response;
+                    });
+        }
+        return sendSigned(address, request);
+    }
+
+    private CompletableFuture<Command> sendSigned(String address, Request request) {
         Credential credential = config.credential();
         return client.call(
-                address, credential == null ? request : new SignedRequest(request, credential), config.timeout());
+                aliases.getOrDefault(address, address), credential == null ? request : new SignedRequest(request, credential), config.timeout());
     }
 
     private Command exchange(String address, Request request) {

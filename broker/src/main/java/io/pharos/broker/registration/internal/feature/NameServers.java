@@ -83,6 +83,7 @@ public final class NameServers implements AutoCloseable {
                 orderTopics,
                 calls,
                 new Registrar.Tools(client::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
+        registrar.advertise(config.get(BrokerKeys.ADVERTISED_ADDRESSES));
     }
 
     public static RegistrarSettings settings(BrokerConfig config) {

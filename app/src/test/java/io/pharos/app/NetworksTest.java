@@ -1,0 +1,92 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.remoting.RemotingClient;
+import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.testkit.TestPorts;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The addresses that a name server gives to each network. {@code TwoNetworksTest} has the real clients. */
+class NetworksTest {
+    private static final String ALIAS = "public.test:30911";
+
+    private static String ask(String address, Request request) throws Exception {
+        try (EventLoop timer = new EventLoop("test");
+                RemotingClient client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer)) {
+            Command response = client.call(address, request, Duration.ofMinutes(1)).get();
+            return StandardCharsets.UTF_8.decode(response.body()).toString();
+        }
+    }
+
+    @Test
+    void eachPortGetsTheAddressesOfItsNetworkAlsoAfterARestart(@TempDir Path directory) throws Exception {
+        int port = TestPorts.reserve();
+        String outside = "127.0.0.1:" + port;
+        List<String> settings = List.of("networkListeners=outside=" + port);
+        Request route = new GetRouteInfo("orders", true, false, null);
+        try (TestCluster cluster = new TestCluster(directory, 1)) {
+            cluster.restartNameServer(0, settings);
+            String a = cluster.startBroker("a", "advertisedAddresses=outside=" + ALIAS + "; other=x.test:1").ref().address();
+            String b = cluster.startBroker("b").ref().address();
+            cluster.ok("topic create orders");
+            await().until(() -> ask(outside, route).contains(b));
+
+            for (Request query : List.of(route, new GetBrokerClusterInfo())) {
+                assertThat(ask(outside, query)).contains(ALIAS, b).doesNotContain(a);
+                assertThat(ask(cluster.addresses(), query)).contains(a, b).doesNotContain(ALIAS);
+            }
+            cluster.restartNameServer(0, settings);
+            assertThat(ask(outside, route)).contains(ALIAS).doesNotContain(a);
+
+            cluster.stopBroker("a");
+            cluster.startBroker("a", "listenPort=" + a.substring(a.indexOf(':') + 1));
+            await().untilAsserted(() -> assertThat(ask(outside, route)).contains(a));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "networkListeners    | 9877                   | must have one '='",
+                "networkListeners    | a=9877,b=9879          | semicolons separate",
+                "networkListeners    | a=9876                 | a port of its own",
+                "networkListeners    | a=9877;b=9877          | a port of its own",
+                "networkListeners    | a=1;a=2                | occurs twice",
+                "networkListeners    | Out side=1             | lower-case letters",
+                "networkAliases      | a/h:1=g:1              | a network of networkListeners",
+                "advertisedAddresses | a=host                 | must be host:port",
+                "grpcAdvertisedAddresses | a=host:0           | must end in a port"
+            })
+    void invalidSettingStopsTheStart(String key, String value, String cause) {
+        Map<String, String> flags = Map.of(key, value);
+
+        assertThatThrownBy(() -> {
+                    if (key.startsWith("network")) {
+                        NameServerConfig.reader().flags(flags).build();
+                    } else {
+                        BrokerConfig.reader().flags(flags).build();
+                    }
+                })
+                .hasMessageContainingAll(key, cause);
+    }
+}

@@ -1,0 +1,100 @@
+package io.pharos.nameserver.internal;
+
+import io.pharos.nameserver.kv.KvStore;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.remoting.Connection;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The addresses of servers in the other networks. Those that brokers advertise are in the key-value store, with a namespace for
+ * each network, so that they are known as soon as the routes are restored after a restart. Thread-safe.
+ */
+public final class AddressAliases {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressAliases.class);
+    private static final String NAMESPACE_PREFIX = "PHAROS_NETWORK_";
+
+    private final NetworkSettings settings;
+    private final KvStore kv;
+
+    public AddressAliases(NetworkSettings settings, KvStore kv) {
+        this.settings = settings;
+        this.kv = kv;
+    }
+
+    /** Null for the servers' own network. */
+    public @Nullable String networkOf(Connection caller) {
+        return settings.networksByPort().isEmpty()
+                ? null
+                : settings.networksByPort().get(caller.localPort());
+    }
+
+    /** A server without an alias keeps its own address. */
+    public String in(String network, String address) {
+        return kv.get(NAMESPACE_PREFIX + network, address)
+                .orElseGet(() -> configured(network).getOrDefault(address, address));
+    }
+
+    /** All aliases of a network, by the servers' own addresses. */
+    public Map<String, String> in(String network) {
+        Map<String, String> all = new TreeMap<>(configured(network));
+        all.putAll(advertised(network));
+        return all;
+    }
+
+    private Map<String, String> configured(String network) {
+        return settings.aliases().getOrDefault(network, Map.of());
+    }
+
+    private Map<String, String> advertised(String network) {
+        return kv.namespace(NAMESPACE_PREFIX + network).orElse(Map.of());
+    }
+
+    /** Whether {@link #store} would change nothing. {@code field} is that of the registration, or null. */
+    public boolean isStored(String address, @Nullable String field) {
+        return settings.networksByPort().values().stream()
+                .allMatch(network -> Objects.equals(
+                        advertised(network).get(address), parse(field).get(network)));
+    }
+
+    /** Blocks on disk I/O. A failure is only logged, so that the broker serves its own network; its next registration tries again. */
+    public synchronized void store(String address, @Nullable String field) {
+        try {
+            for (String network : settings.networksByPort().values()) {
+                store(network, address, parse(field).get(network));
+            }
+        } catch (IOException failure) {
+            LOG.error("advertised addresses not stored, other networks cannot reach the broker address=[{}]", address, failure);
+        }
+    }
+
+    private void store(String network, String address, @Nullable String alias) throws IOException {
+        String namespace = NAMESPACE_PREFIX + network;
+        if (alias == null) {
+            kv.delete(namespace, address);
+            return;
+        }
+        kv.put(namespace, address, alias);
+        // A container that returns with another IP address would leave an entry each time.
+        for (Map.Entry<String, String> other : advertised(network).entrySet()) {
+            if (other.getValue().equals(alias) && !other.getKey().equals(address)) {
+                kv.delete(namespace, other.getKey());
+            }
+        }
+    }
+
+    private static Map<String, String> parse(@Nullable String field) {
+        try {
+            return field == null ? Map.of() : Networks.addresses(field);
+        } catch (IllegalArgumentException malformed) {
+            throw new RequestFailed(ResponseCode.SYSTEM_ERROR, Networks.ADDRESSES + ": " + malformed.getMessage());
+        }
+    }
+}
