@@ -264,6 +264,14 @@ groups:
           summary: "A background job of {{ $labels.instance }} keeps failing."
           runbook: docs/operations/monitoring.md#pharosjobfailing
 
+      - alert: PharosCertificateExpiring
+        expr: pharos_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} ends within 14 days."
+          runbook: docs/operations/monitoring.md#pharoscertificateexpiring
+
       - alert: PharosTierFailing
         expr: pharos_tier_healthy == 0 or rate(pharos_tier_read_failures_total[2m]) > 0
         for: 5m

@@ -459,3 +459,15 @@ tests:
             exp_annotations:
               summary: The brokers at x:1 y:1 are both d.
               runbook: docs/operations/monitoring.md#pharosduplicatebroker
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_tls_certificate_expiry_timestamp_seconds{job="pharos",instance="a"}', values: 1210800x40}
+    alert_rule_test:
+      - {alertname: PharosCertificateExpiring, eval_time: 25m}
+      - alertname: PharosCertificateExpiring
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: The TLS certificate of a ends within 14 days.
+              runbook: docs/operations/monitoring.md#pharoscertificateexpiring

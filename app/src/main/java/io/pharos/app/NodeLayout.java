@@ -1,17 +1,17 @@
 package io.pharos.app;
 
-import io.pharos.nameserver.config.NameServerKeys;
-import io.pharos.server.config.ConfigKey;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.nameserver.config.NameServerKeys;
+import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ServerKeys;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 

@@ -31,8 +31,10 @@ class NetworksTest {
 
     private static String ask(String address, Request request) throws Exception {
         try (EventLoop timer = new EventLoop("test");
-                RemotingClient client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer)) {
-            Command response = client.call(address, request, Duration.ofMinutes(1)).get();
+                RemotingClient client =
+                        new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer)) {
+            Command response =
+                    client.call(address, request, Duration.ofMinutes(1)).get();
             return StandardCharsets.UTF_8.decode(response.body()).toString();
         }
     }
@@ -45,7 +47,9 @@ class NetworksTest {
         Request route = new GetRouteInfo("orders", true, false, null);
         try (TestCluster cluster = new TestCluster(directory, 1)) {
             cluster.restartNameServer(0, settings);
-            String a = cluster.startBroker("a", "advertisedAddresses=outside=" + ALIAS + "; other=x.test:1").ref().address();
+            String a = cluster.startBroker("a", "advertisedAddresses=outside=" + ALIAS + "; other=x.test:1")
+                    .ref()
+                    .address();
             String b = cluster.startBroker("b").ref().address();
             cluster.ok("topic create orders");
             await().until(() -> ask(outside, route).contains(b));

@@ -22,6 +22,7 @@ import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -272,6 +273,12 @@ final class ReplicaRig implements AutoCloseable {
         try (InputStream text = page.toURL().openStream()) {
             return new String(text.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    /** The status code of {@code /readyz}. */
+    int readiness(int machine) throws IOException {
+        URI page = URI.create(brokers.get(machine).metricsUrl().orElseThrow() + "/readyz");
+        return ((HttpURLConnection) page.toURL().openConnection()).getResponseCode();
     }
 
     /** Waits until all running replicas are in sync at the same offset, and returns the master's machine. */

@@ -3,6 +3,7 @@ package io.pharos.broker;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.access.internal.AccessControl;
+import io.pharos.broker.access.internal.feature.AccessFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.consumer.internal.feature.PullFeature;
@@ -27,6 +28,7 @@ import io.pharos.server.access.Plane;
 import io.pharos.server.access.Planes;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
+import io.pharos.server.internal.CertificateExpiry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +104,8 @@ public final class Broker implements AutoCloseable {
                     users.guard());
             new BrokerFeatures(features, context, storage, threads, access, listening).addAll(users, promotion);
             extraFeatures.forEach(feature -> features.add(feature.apply(context, storage)));
+            features.runtimeInfo(() ->
+                    listening.isDone() ? new CertificateExpiry(listening.join().portGuard()).fields() : Map.of());
             server = features.recover(logLimiter)
                     .name("broker")
                     .secondPort(config.get().whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
@@ -115,16 +119,19 @@ public final class Broker implements AutoCloseable {
         listening.complete(server);
         access.show(threads.metrics(), () -> 0);
         threads.metrics().gauge("pharos_connections", "Open connections.", server::connections);
+        new CertificateExpiry(server.portGuard()).show(threads.metrics());
         threads.registerBacklogMetrics();
         features.start();
         exporter = threads.startExporter(config.get());
-        threads.vitals()
-                .serving(
-                        new Readiness(
-                                storage.store(),
-                                features.feature(RegistrationFeature.class).nameServers()::status,
-                                features.feature(ReplicationFeature.class)::status),
-                        List.of(new Pulse("an event loop", server::turn, PULSE_TIMEOUT)));
+        threads.vitals().serving(readiness(storage), List.of(new Pulse("an event loop", server::turn, PULSE_TIMEOUT)));
+    }
+
+    private Readiness readiness(StorageFeature storage) {
+        return new Readiness(
+                storage.store(),
+                features.feature(RegistrationFeature.class).nameServers()::status,
+                features.feature(ReplicationFeature.class)::status,
+                features.feature(AccessFeature.class)::problem);
     }
 
     /** Builds the access rules of the planes. Each request's plane is in its descriptor. */

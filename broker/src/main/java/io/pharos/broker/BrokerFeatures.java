@@ -282,6 +282,7 @@ final class BrokerFeatures {
                 () -> consumers.clients.registry().size() > 0,
                 access,
                 threads.replication()));
+        replication.unfitWhile(features.feature(AccessFeature.class)::problem);
         features.add(new MigrationFeature(replication, promotion));
         features.add(new QuotaFeature(context, storage, state.topics, state.groups, frontEnds));
         features.add(new SettingsFeature(context, storage.state(), consumers.nameServers, replication));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether a running broker is ready: it accepts messages, and clients can find it. A broker that an operator has
@@ -20,9 +21,14 @@ final class Readiness implements Check {
     private final Supplier<List<NameServerStatus>> nameServers;
 
     private final Supplier<ReplicationStatus> replication;
+    private final Supplier<@Nullable String> accessProblem;
 
     Readiness(
-            MessageStore store, Supplier<List<NameServerStatus>> nameServers, Supplier<ReplicationStatus> replication) {
+            MessageStore store,
+            Supplier<List<NameServerStatus>> nameServers,
+            Supplier<ReplicationStatus> replication,
+            Supplier<@Nullable String> accessProblem) {
+        this.accessProblem = accessProblem;
         this.replication = replication;
         this.store = store;
         this.nameServers = nameServers;
@@ -33,6 +39,10 @@ final class Readiness implements Check {
         Optional<StoreRefused> refusal = store.refusal();
         if (refusal.isPresent()) {
             return Verdict.bad("messages are refused: " + refusal.get().getMessage());
+        }
+        String users = accessProblem.get();
+        if (users != null) {
+            return Verdict.bad(users);
         }
         ReplicationStatus status = replication.get();
         String role = status.summary(store.logEnd());

@@ -1,7 +1,5 @@
 package io.pharos.nameserver;
 
-import io.pharos.nameserver.internal.NetworkSettings;
-import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
@@ -16,8 +14,10 @@ import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.handler.NameServerRequestTable;
 import io.pharos.nameserver.handler.NameServerRequestTable.Subjects;
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.internal.Health;
 import io.pharos.nameserver.internal.Internals;
+import io.pharos.nameserver.internal.NetworkSettings;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.MinBrokerIdChange;
 import io.pharos.nameserver.route.RouteEffects;
@@ -43,6 +43,7 @@ import io.pharos.server.Vitals;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
+import io.pharos.server.internal.CertificateExpiry;
 import io.pharos.server.internal.OperatorCheck;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -92,6 +93,7 @@ public final class NameServer implements AutoCloseable {
     private final RemotingServer server;
     private final Scheduler.Cancellation scanning;
     private volatile @Nullable Controller controller;
+    private volatile @Nullable CertificateExpiry certificate;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     private NameServer(NameServerConfig config, DataDirectory directory, Threads threads, Clock clock)
@@ -144,17 +146,27 @@ public final class NameServer implements AutoCloseable {
                 metrics,
                 access.rules()::gate,
                 logLimiter,
-                new Internals(new Health(this::lacksQuorum, this::failingJobs), operators, roster.membership(), aliases));
-        server = RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
+                new Internals(
+                        new Health(this::lacksQuorum, this::failingJobs, this::certificateFields),
+                        operators,
+                        roster.membership(),
+                        aliases));
+        server = startServer(table, clock);
+        controller = startController(operators, clock);
+        scanning = timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
+        startTasks(settings, snapshotsEnabled, clock);
+    }
+
+    private RemotingServer startServer(RequestTable table, Clock clock) throws IOException {
+        return RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
                 .name("nameserver")
-                .furtherPorts("port in networkListeners", NetworkSettings.of(config).networksByPort().keySet())
+                .furtherPorts(
+                        "port in networkListeners",
+                        NetworkSettings.of(config).networksByPort().keySet())
                 .listener(connections)
                 .listener(watch)
                 .observer(metrics)
                 .start();
-        controller = startController(operators, clock);
-        scanning = timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
-        startTasks(settings, snapshotsEnabled, clock);
     }
 
     /** Applies changes of the settings and of the KV entries to the routes. */
@@ -174,6 +186,11 @@ public final class NameServer implements AutoCloseable {
                         Stream.of(writer, timer, snapshotLoop, fenceLoop).flatMap(loop -> loop.failingJobs().stream()),
                         snapshot.lastFailure().map(reason -> "route snapshot: " + reason).stream())
                 .toList();
+    }
+
+    private Map<String, String> certificateFields() {
+        CertificateExpiry current = certificate;
+        return current == null ? Map.of() : current.fields();
     }
 
     private boolean lacksQuorum() {
@@ -198,6 +215,9 @@ public final class NameServer implements AutoCloseable {
                 "pharos_failing_jobs",
                 "Background jobs whose last run has failed.",
                 () -> failingJobs().size());
+        CertificateExpiry expiry = new CertificateExpiry(server.portGuard());
+        expiry.show(metrics);
+        certificate = expiry;
         registerStateMetrics(snapshotsEnabled, clock);
         PeerSetup.start(settings, peers, fenceLoop);
 

@@ -1,11 +1,11 @@
 package io.pharos.nameserver;
 
-import io.pharos.nameserver.internal.NetworkRoutes;
-import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.nameserver.config.NameServerKeys;
+import io.pharos.nameserver.internal.AddressAliases;
+import io.pharos.nameserver.internal.NetworkRoutes;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.nameserver.watch.WatchLimits;
@@ -18,7 +18,8 @@ final class WatchSetup {
     private WatchSetup() {}
 
     /** Creates a route watch that listens for changes of these routes. */
-    static RouteWatch start(NameServerConfig config, Routes routes, AddressAliases aliases, Clock clock, Scheduler scheduler) {
+    static RouteWatch start(
+            NameServerConfig config, Routes routes, AddressAliases aliases, Clock clock, Scheduler scheduler) {
         WatchLimits limits = new WatchLimits(
                 config.whole(NameServerKeys.WATCH_TOPICS),
                 config.whole(NameServerKeys.WATCH_SUBSCRIPTIONS),
@@ -26,8 +27,12 @@ final class WatchSetup {
                 config.get(NameServerKeys.WATCH_PENDING_BYTES),
                 Duration.ofMillis(config.get(NameServerKeys.WATCH_COALESCE_MILLIS)),
                 WatchLimits.DEFAULT.patience());
-        RouteWatch watch =
-                new RouteWatch(new NetworkRoutes(routes, aliases), limits, config.get(NameServerKeys.ANSWER_CACHE_BYTES) / 4, clock, scheduler);
+        RouteWatch watch = new RouteWatch(
+                new NetworkRoutes(routes, aliases),
+                limits,
+                config.get(NameServerKeys.ANSWER_CACHE_BYTES) / 4,
+                clock,
+                scheduler);
         routes.onChange(watch::changed);
         scheduler.every(STUCK_PERIOD, watch::closeStuck);
         return watch;

@@ -147,14 +147,17 @@ public class RosterTest {
     @Test
     void failoversAreNoDuplicates() {
         DuplicateBrokers duplicates = new DuplicateBrokers(clock);
-        duplicates.registered("a", 0, "x:1", 1);
-        duplicates.registered("a", 0, "y:1", 2);
-        duplicates.registered("a", 1, "x:1", 1);
-        duplicates.registered("a", 0, "x:1", 1);
-        duplicates.registered("a", 0, "y:1", 3);
+        for (int epoch = 1; epoch <= 4; epoch++) {
+            duplicates.registered("switched", 0, epoch % 2 + ":1", epoch % 2, epoch);
+        }
+        duplicates.registered("a", 0, "x:1", 1, 0);
+        duplicates.registered("a", 0, "y:1", 2, 0);
+        duplicates.registered("a", 1, "x:1", 1, 0);
+        duplicates.registered("a", 0, "x:1", 1, 0);
+        duplicates.registered("a", 0, "y:1", 3, 0);
         assertThat(duplicates.all()).isEmpty();
 
-        duplicates.registered("a", 0, "x:1", 1);
+        duplicates.registered("a", 0, "x:1", 1, 0);
         assertThat(duplicates.all()).containsExactly(new BrokerRoster.Duplicate("a", 0, "x:1", "y:1"));
 
         clock.advance(Duration.ofMinutes(2));

@@ -22,9 +22,11 @@ import io.pharos.remoting.internal.PortGuard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -100,7 +102,7 @@ public final class RemotingServer implements AutoCloseable {
         inbound = new InboundLimiter(shared.partialFrames());
         admission = new Admission(
                 config.maxConnections(), config.maxConnectionsPerPeer(), rates(builder), this::endIfEmpty);
-        TlsContexts tls = TlsContexts.ofServer(config.tls(), builder.scheduler, tasks::add);
+        TlsContexts tls = TlsContexts.ofServer(config.tls(), builder.clock, builder.scheduler, tasks::add);
         TlsConfig tlsConfig = config.tls();
         accept = new Accept(
                 new Detector.Setup(
@@ -116,12 +118,7 @@ public final class RemotingServer implements AutoCloseable {
         try {
             ServerBootstrap bootstrap = bootstrap(transport);
             listening = bind(bootstrap, config.listenPort(), "listenPort");
-            for (int port : builder.furtherPorts) {
-                furtherListeners.add(bind(bootstrap, port, builder.furtherPortsKey));
-            }
-            if (builder.secondPort > 0) {
-                bindSecondPort(bootstrap, builder.secondPort);
-            }
+            bindFurtherPorts(bootstrap, builder);
         } catch (IOException | RuntimeException failure) {
             tasks.forEach(Scheduler.Cancellation::cancel);
             Future<?> unused = acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -329,6 +326,15 @@ public final class RemotingServer implements AutoCloseable {
         return bound.channel();
     }
 
+    private void bindFurtherPorts(ServerBootstrap bootstrap, Builder builder) throws BindFailed {
+        for (int port : builder.furtherPorts) {
+            furtherListeners.add(bind(bootstrap, port, builder.furtherPortsKey));
+        }
+        if (builder.secondPort > 0) {
+            bindSecondPort(bootstrap, builder.secondPort);
+        }
+    }
+
     private void bindSecondPort(ServerBootstrap bootstrap, int port) {
         try {
             furtherListeners.add(bind(bootstrap, port, "listenPort"));
@@ -350,6 +356,11 @@ public final class RemotingServer implements AutoCloseable {
         Accept(Detector.Setup setup, TlsContexts tls) {
             this.setup = setup;
             this.tls = tls;
+        }
+
+        @Override
+        public Optional<Instant> certificateExpiry() {
+            return tls.expiry();
         }
 
         @Override

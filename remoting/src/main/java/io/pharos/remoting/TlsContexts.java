@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.ReferenceCountUtil;
+import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.remoting.internal.PemFiles;
 import java.io.IOException;
@@ -17,11 +18,14 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,11 +50,14 @@ final class TlsContexts {
 
     private final AtomicBoolean warned = new AtomicBoolean();
     private final @Nullable TlsConfig config;
+    private final Clock clock;
     private volatile @Nullable SslContext current;
+    private volatile @Nullable Instant expiry;
     private byte[] tried = new byte[0];
     private @Nullable CompletableFuture<SslContext> selfSigned;
 
-    private TlsContexts(@Nullable TlsConfig config) {
+    private TlsContexts(@Nullable TlsConfig config, Clock clock) {
+        this.clock = clock;
         this.config = config;
     }
 
@@ -60,14 +67,17 @@ final class TlsContexts {
      * @param tasks receives the polling task, which must be cancelled when the server stops
      * @throws IOException if the files are unusable at startup
      */
-    static TlsContexts ofServer(@Nullable TlsConfig config, Scheduler scheduler, Consumer<Scheduler.Cancellation> tasks)
+    static TlsContexts ofServer(
+            @Nullable TlsConfig config, Clock clock, Scheduler scheduler, Consumer<Scheduler.Cancellation> tasks)
             throws IOException {
         ignoreServerNames();
-        TlsContexts contexts = new TlsContexts(config);
+        TlsContexts contexts = new TlsContexts(config, clock);
         if (config != null && config.mode() != TlsMode.DISABLED && config.certificate() != null) {
             try {
                 contexts.tried = contexts.fingerprint(config);
-                contexts.current = build(config);
+                KeyAndChain own = KeyAndChain.of(config);
+                contexts.current = build(config, own);
+                contexts.expiry = own.expiry();
             } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
                 throw new IOException("TLS files of " + config + " can't be used: " + unusable, unusable);
             }
@@ -181,7 +191,12 @@ final class TlsContexts {
                 return;
             }
             tried = now;
-            SslContext fresh = build(config);
+            KeyAndChain own = KeyAndChain.of(config);
+            if (own.expiry().toEpochMilli() < clock.wallMillis()) {
+                throw new CertificateExpiredException("it has expired at " + own.expiry());
+            }
+            SslContext fresh = build(config, own);
+            expiry = own.expiry();
             SslContext old = current;
             current = fresh;
             ReferenceCountUtil.release(old);
@@ -194,8 +209,9 @@ final class TlsContexts {
         }
     }
 
-    private static SslContext build(TlsConfig config) throws IOException, GeneralSecurityException {
-        return build(config, KeyAndChain.read(config.certificate(), config.key(), config.keyPassword()));
+    /** When the configured certificate that is in use ends; empty without one. */
+    Optional<Instant> expiry() {
+        return Optional.ofNullable(expiry);
     }
 
     private static SslContext build(TlsConfig config, KeyAndChain own) throws IOException, GeneralSecurityException {
@@ -229,6 +245,13 @@ final class TlsContexts {
 
     /** The private key and certificate chain of one side. */
     private record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
+        static KeyAndChain of(TlsConfig config) throws IOException, GeneralSecurityException {
+            return read(config.certificate(), config.key(), config.keyPassword());
+        }
+
+        Instant expiry() {
+            return chain.get(0).getNotAfter().toInstant();
+        }
 
         static KeyAndChain read(@Nullable Path certificateFile, @Nullable Path keyFile, @Nullable String password)
                 throws IOException, GeneralSecurityException {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SNIServerName;
@@ -94,11 +95,27 @@ class TlsTest {
     @Test
     void aPreparedCertificateIsReadyForTheFirstClient() throws Exception {
         TlsContexts contexts = TlsContexts.ofServer(
-                TlsConfig.of(TlsMode.PERMISSIVE), new ManualScheduler(new ManualClock()), task -> {});
+                TlsConfig.of(TlsMode.PERMISSIVE), Clock.system(), new ManualScheduler(new ManualClock()), task -> {});
 
         contexts.prepare().get(60, TimeUnit.SECONDS);
 
         assertThat(contexts.current()).isCompleted();
+    }
+
+    @Test
+    void expiredCertificateDoesNotReplaceAValidOne() throws Exception {
+        Instant end = Instant.parse("2100-01-01T00:00:00Z");
+        ManualScheduler scheduler = new ManualScheduler(new ManualClock());
+        TlsConfig files = config(TlsMode.PERMISSIVE, TestCertificate.create(directory, "a", end));
+        TlsContexts contexts = TlsContexts.ofServer(files, Clock.system(), scheduler, task -> {});
+
+        TestCertificate.create(directory, "a", Instant.parse("2021-01-01T00:00:00Z"));
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(contexts.expiry()).contains(end);
+
+        TestCertificate.create(directory, "a", end.plusSeconds(1));
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(contexts.expiry()).contains(end.plusSeconds(1));
     }
 
     @Test

@@ -24,21 +24,31 @@ public interface PharosListenerRegistry {
     boolean isRunning(String group);
 
     /** Starts no further call, but stays in the group. It lasts until {@link #resume}, also over a stop and a start. */
-    void pause(String group);
+    default void pause(String group) {
+        throw new UnsupportedOperationException("pause");
+    }
 
     /** Continues after {@link #pause}. */
-    void resume(String group);
+    default void resume(String group) {
+        throw new UnsupportedOperationException("resume");
+    }
 
     /** Whether the listener has been paused, and not resumed since. */
-    boolean isPaused(String group);
+    default boolean isPaused(String group) {
+        return false;
+    }
 
     /**
      * Moves the queues that this instance reads, as {@link PushConsumer#seek(StartPosition)} does.
      *
      * @throws IllegalStateException if the listener has not joined its group
      */
-    void seek(String group, StartPosition position);
+    default void seek(String group, StartPosition position) {
+        throw new UnsupportedOperationException("seek");
+    }
 
     /** As {@link #seek(String, StartPosition)}, for one queue, such as that of a {@link ReceivedMessage}. */
-    void seek(String group, MessageQueue queue, long offset);
+    default void seek(String group, MessageQueue queue, long offset) {
+        throw new UnsupportedOperationException("seek");
+    }
 }

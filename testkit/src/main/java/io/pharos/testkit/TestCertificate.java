@@ -39,6 +39,12 @@ public record TestCertificate(Path certificate, Path key, KeyPair pair) {
     /** Creates a certificate in {@code directory}, with {@code name} as its subject and in the names of the files. */
     public static TestCertificate create(Path directory, String name)
             throws GeneralSecurityException, IOException, OperatorCreationException {
+        return create(directory, name, Instant.parse("2120-01-01T00:00:00Z"));
+    }
+
+    /** The same with an end. */
+    public static TestCertificate create(Path directory, String name, Instant expiry)
+            throws GeneralSecurityException, IOException, OperatorCreationException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair pair = generator.generateKeyPair();
@@ -47,7 +53,7 @@ public record TestCertificate(Path certificate, Path key, KeyPair pair) {
                         subject,
                         BigInteger.valueOf(new SecureRandom().nextLong() & Long.MAX_VALUE),
                         Date.from(Instant.parse("2020-01-01T00:00:00Z")),
-                        Date.from(Instant.parse("2120-01-01T00:00:00Z")),
+                        Date.from(expiry),
                         subject,
                         SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()))
                 .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()))

@@ -1,12 +1,12 @@
 package io.pharos.broker.config;
 
-import io.pharos.protocol.internal.network.Networks;
 import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.LiteKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.route.Names;

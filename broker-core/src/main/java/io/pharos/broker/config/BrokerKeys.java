@@ -39,7 +39,11 @@ public final class BrokerKeys {
             65_535,
             Use.LIVE,
             "Port in routes and message IDs, for Docker or NAT; 0 means listenPort. A run-time update of listenPort sets this key.");
-    public static final ConfigKey<String> ADVERTISED_ADDRESSES = text("advertisedAddresses", "", Use.START, "Addresses for clients in other networks, NETWORK=HOST:PORT separated by semicolons; at most 8.");
+    public static final ConfigKey<String> ADVERTISED_ADDRESSES = text(
+            "advertisedAddresses",
+            "",
+            Use.START,
+            "Addresses for clients in other networks, NETWORK=HOST:PORT separated by semicolons; at most 8.");
     public static final ConfigKey<String> ZONE_NAME = text(
             "zoneName",
             "",
@@ -414,7 +418,11 @@ public final class BrokerKeys {
             65_535,
             Use.START,
             "Port in gRPC routes, for Docker or NAT; 0 means grpcServerPort.");
-    public static final ConfigKey<String> GRPC_ADVERTISED_ADDRESSES = text("grpcAdvertisedAddresses", "", Use.START, "gRPC addresses for clients in other networks, NETWORK=HOST:PORT separated by semicolons; at most 8.");
+    public static final ConfigKey<String> GRPC_ADVERTISED_ADDRESSES = text(
+            "grpcAdvertisedAddresses",
+            "",
+            Use.START,
+            "gRPC addresses for clients in other networks, NETWORK=HOST:PORT separated by semicolons; at most 8.");
     public static final ConfigKey<String> GRPC_ROUTE_MODE = choice(
             "grpcRouteMode",
             "DIRECT",

@@ -1,6 +1,5 @@
 package io.pharos.broker.registration;
 
-import io.pharos.protocol.internal.network.Networks;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.protocol.frame.Command;
@@ -8,6 +7,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.namesrv.QueryDataVersion;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.UnregisterBroker;

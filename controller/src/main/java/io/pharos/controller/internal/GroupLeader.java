@@ -298,6 +298,8 @@ final class GroupLeader {
         } else if (election.isWorseThanMaster(target)) {
             problem = "replica " + target.id()
                     + " lacks data that the master has; see 'pharos cluster', and wait until it has repaired itself";
+        } else if (election.contactOf(target).health() == Health.FAILING && !request.force()) {
+            problem = "replica " + target.id() + " reports that it cannot be a master; see 'pharos doctor'";
         } else if (!election.isElectable(target) && !request.force()) {
             problem = "replica " + target.id() + " may lack acknowledged messages; wait until it is in the sync state"
                     + " set, or accept their loss with 'pharos broker elect --force'";

@@ -1,6 +1,5 @@
 package io.pharos.grpc.internal;
 
-import io.pharos.protocol.internal.network.Networks;
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.AddressScheme;
 import apache.rocketmq.v2.Assignment;
@@ -20,6 +19,7 @@ import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import java.util.Comparator;
@@ -105,7 +105,9 @@ final class Routes {
                     .flatMap(master -> queuesOf(
                             master,
                             resource,
-                            repeat ? accessPoint : endpointsOf(proxy ? core.grpcEndpoint(topic) : master.endpoint, network)))
+                            repeat
+                                    ? accessPoint
+                                    : endpointsOf(proxy ? core.grpcEndpoint(topic) : master.endpoint, network)))
                     .toList();
         });
     }
@@ -185,13 +187,15 @@ final class Routes {
     }
 
     private static Endpoints endpointsOf(GetGrpcEndpoint.Answer endpoint, String network) {
-        String address = Networks.addresses(endpoint.networks()).getOrDefault(network, endpoint.host() + ":" + endpoint.port());
+        String address =
+                Networks.addresses(endpoint.networks()).getOrDefault(network, endpoint.host() + ":" + endpoint.port());
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
         AddressScheme ip = host.contains(":") ? AddressScheme.IPv6 : AddressScheme.IPv4;
         return Endpoints.newBuilder()
                 .setScheme(InetAddresses.isInetAddress(host) ? ip : AddressScheme.DOMAIN_NAME)
-                .addAddresses(Address.newBuilder().setHost(host).setPort(Integer.parseInt(address.substring(colon + 1))))
+                .addAddresses(
+                        Address.newBuilder().setHost(host).setPort(Integer.parseInt(address.substring(colon + 1))))
                 .build();
     }
 }

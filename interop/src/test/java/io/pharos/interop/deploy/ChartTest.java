@@ -67,7 +67,9 @@ class ChartTest {
 
     @Test
     void valuesOfAnOlderChartStillRender() {
-        assertThat(helm.render("--set=external=null,tier=null,podAnnotations=null,podSecurityContext=null,serviceAccountName=null"))
+        assertThat(
+                        helm.render(
+                                "--set=external=null,tier=null,podAnnotations=null,podSecurityContext=null,serviceAccountName=null"))
                 .isEqualTo(helm.render());
     }
 

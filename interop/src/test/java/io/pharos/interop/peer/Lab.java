@@ -330,8 +330,13 @@ public final class Lab implements AutoCloseable {
         List<String> options = new ArrayList<>(release.options());
         options.add("-Xmx256m");
         options.addAll(clientOptions);
-        ChildJvm.Launch launch =
-                new ChildJvm.Launch(prefix.isEmpty() ? clientPrefix : prefix, home, release.agentClasspath(), options, mainClass, arguments);
+        ChildJvm.Launch launch = new ChildJvm.Launch(
+                prefix.isEmpty() ? clientPrefix : prefix,
+                home,
+                release.agentClasspath(),
+                options,
+                mainClass,
+                arguments);
         return ChildJvm.start(launch, false);
     }
 

@@ -103,7 +103,9 @@ public final class PopPeers {
                 .orElseThrow();
         String classpath = jar + File.pathSeparator + Path.of(classes).toAbsolutePath();
         ChildJvm child = ChildJvm.start(
-                new ChildJvm.Launch(lab.clientPrefix(), lab.home("grpc-java"), classpath, options, main, List.of(endpoint)), toFile);
+                new ChildJvm.Launch(
+                        lab.clientPrefix(), lab.home("grpc-java"), classpath, options, main, List.of(endpoint)),
+                toFile);
         return lab.keep(child, child::close);
     }
 

@@ -66,7 +66,8 @@ class TwoNetworksTest {
         void send(int number) {
             Inspector.nowOrEventually("a send from " + name).untilAsserted(() -> {
                 sender.send("sync", "orders", number, 1);
-                assertThat(sender.sent()).anyMatch(sent -> sent.ok() && sent.body().equals("" + number));
+                assertThat(sender.sent())
+                        .anyMatch(sent -> sent.ok() && sent.body().equals("" + number));
             });
             Inspector.nowOrEventually("a gRPC send from " + name).until(() -> {
                 grpc.send("orders", Integer.toString(number + 1), "tag");
@@ -99,7 +100,9 @@ class TwoNetworksTest {
             sides.get(0).send(10);
             sides.get(1).send(20);
             sides.forEach(side -> side.awaitReceived("10", "11", "20", "21"));
-            assertThat(lab.mqAdmin().run(outer + ":9877", "topicStatus", "-t", "orders").out())
+            assertThat(lab.mqAdmin()
+                            .run(outer + ":9877", "topicStatus", "-t", "orders")
+                            .out())
                     .contains(Inspector.GROUP);
             assertThat(fromOutside("doctor")).contains("No problems found");
 

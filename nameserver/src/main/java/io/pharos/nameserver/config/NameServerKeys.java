@@ -192,8 +192,16 @@ public final class NameServerKeys {
             "Peer name servers to learn fences from, host:port separated by semicolons; at most 16.");
     public static final ConfigKey<Long> PEER_POLL_MILLIS = number(
             "peerPollIntervalMillis", 5_000, 100, 3_600_000, Use.START, "Milliseconds between polls of each peer.");
-    public static final ConfigKey<String> NETWORK_LISTENERS = text("networkListeners", "", Use.START, "Ports for clients in other networks, NETWORK=PORT separated by semicolons; at most 8.");
-    public static final ConfigKey<String> NETWORK_ALIASES = text("networkAliases", "", Use.START, "Addresses in those networks of controllers and Apache RocketMQ brokers, NETWORK/HOST:PORT=HOST:PORT separated by semicolons.");
+    public static final ConfigKey<String> NETWORK_LISTENERS = text(
+            "networkListeners",
+            "",
+            Use.START,
+            "Ports for clients in other networks, NETWORK=PORT separated by semicolons; at most 8.");
+    public static final ConfigKey<String> NETWORK_ALIASES = text(
+            "networkAliases",
+            "",
+            Use.START,
+            "Addresses in those networks of controllers and Apache RocketMQ brokers, NETWORK/HOST:PORT=HOST:PORT separated by semicolons.");
 
     private NameServerKeys() {}
 }

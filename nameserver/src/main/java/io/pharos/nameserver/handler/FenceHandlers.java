@@ -47,6 +47,7 @@ final class FenceHandlers {
     /** The response also names the build, the run and failing jobs, because only Pharos name servers have this request. */
     Reply list() {
         ExtFields.Builder fields = ExtFields.builder().put(Build.RUN_KEY, run);
+        health.fields().get().forEach(fields::put);
         String failing = String.join("\n", health.failingJobs().get());
         if (!failing.isEmpty()) {
             fields.put(Build.FAILING_JOBS_KEY, failing);

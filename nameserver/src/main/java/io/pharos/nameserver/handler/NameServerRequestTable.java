@@ -2,16 +2,16 @@ package io.pharos.nameserver.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
-import io.pharos.nameserver.internal.NetworkSettings;
-import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fellow.Fellows;
 import io.pharos.nameserver.fence.Fencing;
+import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.internal.Health;
 import io.pharos.nameserver.internal.Internals;
 import io.pharos.nameserver.internal.Membership;
+import io.pharos.nameserver.internal.NetworkSettings;
 import io.pharos.nameserver.internal.RosterStore;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.ExplanationSources;
@@ -61,6 +61,7 @@ import io.pharos.server.config.ConfigStore;
 import io.pharos.server.internal.OperatorCheck;
 import io.pharos.server.internal.OperatorCheck.Target;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -136,7 +137,11 @@ public final class NameServerRequestTable {
             BooleanSupplier lacksQuorum,
             OperatorCheck check) {
         Membership membership = new Membership(RosterStore.inMemory(Clock.system()), subjects.routes(), Clock.system());
-        Internals internals = new Internals(new Health(lacksQuorum, List::of), check, membership, new AddressAliases(NetworkSettings.NONE, subjects.kv()));
+        Internals internals = new Internals(
+                new Health(lacksQuorum, List::of, Map::of),
+                check,
+                membership,
+                new AddressAliases(NetworkSettings.NONE, subjects.kv()));
         return of(subjects, pools, registrations, gates, logLimiter, internals);
     }
 

@@ -1,19 +1,19 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.internal.network.Networks;
-import io.pharos.nameserver.internal.NetworkRoutes;
-import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.config.LiveSettings;
+import io.pharos.nameserver.internal.AddressAliases;
+import io.pharos.nameserver.internal.NetworkRoutes;
 import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.RouteQuery;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.nameserver.route.SystemTopics;
 import io.pharos.nameserver.route.UnitFilter;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.namesrv.GetBrokerMemberGroup;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.BrokerData;
@@ -83,7 +83,12 @@ final class QueryHandlers {
 
     /** Interprets the fields of a route query for the sender's version. Rejects a zone name that is too long. */
     static RouteQuery query(
-            String topic, boolean acceptStandardJsonOnly, boolean zoneMode, @Nullable String zone, int version, @Nullable String network) {
+            String topic,
+            boolean acceptStandardJsonOnly,
+            boolean zoneMode,
+            @Nullable String zone,
+            int version,
+            @Nullable String network) {
         boolean strict = version >= FIRST_STANDARD_VERSION || acceptStandardJsonOnly;
         if (!zoneMode || zone == null || zone.isBlank()) {
             return new RouteQuery(topic, strict, null, network);
@@ -137,7 +142,9 @@ final class QueryHandlers {
         SystemTopics system = routes.systemTopics();
         String network = networkOf(exchange);
         String broker = system.brokerAddress();
-        return Reply.ok(new TopicList(system.topics(), network == null || broker == null ? broker : aliases.in(network, broker)).encode());
+        return Reply.ok(
+                new TopicList(system.topics(), network == null || broker == null ? broker : aliases.in(network, broker))
+                        .encode());
     }
 
     private static Reply list(List<String> topics) {

@@ -1,11 +1,10 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.protocol.internal.network.Networks;
-import io.pharos.nameserver.internal.Internals;
-import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
+import io.pharos.nameserver.internal.AddressAliases;
+import io.pharos.nameserver.internal.Internals;
 import io.pharos.nameserver.internal.Membership;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.BrokerIdentity;
@@ -17,6 +16,7 @@ import io.pharos.protocol.frame.BodyCrc;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.protocol.route.RegistrationDecoder;
@@ -69,7 +69,9 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         int version = exchange.command().version();
         long connection = exchange.connection().id();
         RegistrationHeader header = header(request, version);
-        RegistrationResult same = aliases.isStored(request.brokerAddr(), networksOf(exchange)) ? routes.unchanged(header, request.body(), connection) : null;
+        RegistrationResult same = aliases.isStored(request.brokerAddr(), networksOf(exchange))
+                ? routes.unchanged(header, request.body(), connection)
+                : null;
         if (same != null) {
             observer.registered(Outcome.UNCHANGED, request.body().remaining());
             return CompletableFuture.completedFuture(reply(same));
@@ -94,7 +96,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             RegistrationResult result = membership.register(
                     header.identity(),
                     connection,
-                    decoded.registration().topics().keySet().stream(),
+                    decoded.registration(),
                     () -> routes.register(header, decoded.registration(), decoded.body(), origin)
                             .toCompletableFuture()
                             .join());

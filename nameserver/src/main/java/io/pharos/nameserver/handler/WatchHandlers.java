@@ -36,7 +36,7 @@ final class WatchHandlers {
                                 request.zoneMode(),
                                 request.zoneName(),
                                 exchange.command().version(),
- aliases.networkOf(exchange.connection()))));
+                                aliases.networkOf(exchange.connection()))));
     }
 
     Reply unwatch(UnwatchRoutes request, Exchange exchange) {

@@ -71,7 +71,10 @@ public final class AddressAliases {
                 store(network, address, parse(field).get(network));
             }
         } catch (IOException failure) {
-            LOG.error("advertised addresses not stored, other networks cannot reach the broker address=[{}]", address, failure);
+            LOG.error(
+                    "advertised addresses not stored, other networks cannot reach the broker address=[{}]",
+                    address,
+                    failure);
         }
     }
 

@@ -21,7 +21,8 @@ public final class DuplicateBrokers {
     private final Clock clock;
     private final Map<String, Map<Long, Slot>> groups = new HashMap<>();
 
-    private record Holder(String address, long connectionId) {}
+    /** A master that is elected again has a new epoch. */
+    private record Holder(String address, long connectionId, long epoch) {}
 
     /** The broker with an id, the one that it has displaced, and whether that had displaced it before. */
     private record Slot(Holder holder, @Nullable Holder displaced, boolean isContested, long sinceNanos) {
@@ -35,14 +36,14 @@ public final class DuplicateBrokers {
     }
 
     /** Records an accepted registration. */
-    public synchronized void registered(String name, long id, String address, long connectionId) {
+    public synchronized void registered(String name, long id, String address, long connectionId, long epoch) {
         if (groups.size() >= MAX_TRACKED) {
             groups.clear();
         }
         Map<Long, Slot> slots = groups.computeIfAbsent(name, first -> new HashMap<>());
         slots.entrySet()
                 .removeIf(other -> other.getKey() != id && other.getValue().names(address));
-        Holder holder = new Holder(address, connectionId);
+        Holder holder = new Holder(address, connectionId, epoch);
         Slot before = slots.get(id);
         long now = clock.monotonicNanos();
         if (before == null) {

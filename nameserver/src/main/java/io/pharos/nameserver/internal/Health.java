@@ -1,6 +1,7 @@
 package io.pharos.nameserver.internal;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -9,5 +10,7 @@ import java.util.function.Supplier;
  *
  * @param lacksQuorum whether it hosts a controller that has no quorum
  * @param failingJobs one line for each background job whose last run has failed
+ * @param fields further header fields for the tools
  */
-public record Health(BooleanSupplier lacksQuorum, Supplier<List<String>> failingJobs) {}
+public record Health(
+        BooleanSupplier lacksQuorum, Supplier<List<String>> failingJobs, Supplier<Map<String, String>> fields) {}

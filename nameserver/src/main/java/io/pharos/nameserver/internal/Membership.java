@@ -11,13 +11,13 @@ import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
+import io.pharos.protocol.route.Registration;
 import io.pharos.remoting.Exchange;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,12 +37,14 @@ public final class Membership {
     }
 
     /** Runs a registration, unless it brings back the store of an outdated group, and records it. */
-    public <T> T register(BrokerIdentity broker, long connectionId, Stream<String> topics, Supplier<T> registration) {
+    public <T> T register(BrokerIdentity broker, long connectionId, Registration content, Supplier<T> registration) {
         String name = broker.brokerName();
         boolean isOutdated = roster.find(name)
                 .filter(group -> group.state() == RosterEntry.State.OUTDATED)
                 .isPresent();
-        if (isOutdated && topics.anyMatch(topic -> !SystemTopicNames.contains(topic, broker.cluster(), name))) {
+        if (isOutdated
+                && content.topics().keySet().stream()
+                        .anyMatch(topic -> !SystemTopicNames.contains(topic, broker.cluster(), name))) {
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,
                     "broker " + Quoted.bounded(name)
@@ -53,7 +55,12 @@ public final class Membership {
         boolean hasReturned = routes.group(name) == null;
         T result = registration.get();
         roster.registered(broker.cluster(), name, broker.brokerId(), broker.address(), hasReturned);
-        duplicates.registered(name, broker.brokerId(), broker.address(), connectionId);
+        duplicates.registered(
+                name,
+                broker.brokerId(),
+                broker.address(),
+                connectionId,
+                content.dataVersion().stateVersion());
         return result;
     }
 

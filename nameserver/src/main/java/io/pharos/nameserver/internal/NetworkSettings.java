@@ -1,9 +1,9 @@
 package io.pharos.nameserver.internal;
 
 import io.pharos.nameserver.config.NameServerKeys;
-import io.pharos.server.config.ServerKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,7 +36,8 @@ public record NetworkSettings(Map<Integer, String> networksByPort, Map<String, M
             throw new IllegalArgumentException("networkListeners: " + invalid.getMessage(), invalid);
         }
         try {
-            return new NetworkSettings(Map.copyOf(networks), parseAliases(config.get(NameServerKeys.NETWORK_ALIASES), networks));
+            return new NetworkSettings(
+                    Map.copyOf(networks), parseAliases(config.get(NameServerKeys.NETWORK_ALIASES), networks));
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException("networkAliases: " + invalid.getMessage(), invalid);
         }
@@ -47,8 +48,8 @@ public record NetworkSettings(Map<Integer, String> networksByPort, Map<String, M
         Networks.pairs(list).forEach((key, alias) -> {
             String[] parts = key.split("/", 2);
             if (parts.length != 2 || !networks.containsValue(parts[0])) {
-                throw new IllegalArgumentException("[" + Quoted.bounded(key)
-                        + "] must be NETWORK/HOST:PORT, with a network of networkListeners");
+                throw new IllegalArgumentException(
+                        "[" + Quoted.bounded(key) + "] must be NETWORK/HOST:PORT, with a network of networkListeners");
             }
             Networks.requireAddress(parts[1]);
             Networks.requireAddress(alias);

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param network the network whose addresses the client needs; null for the servers' own
  */
 public record RouteQuery(
-        String topic, boolean strict, @Nullable String zone, @Nullable String network) {
+        String topic,
+        boolean strict,
+        @Nullable String zone,
+        @Nullable String network) {
     /** A query from the servers' own network. */
     public RouteQuery(String topic, boolean strict, @Nullable String zone) {
         this(topic, strict, zone, null);

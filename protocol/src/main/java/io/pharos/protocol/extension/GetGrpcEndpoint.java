@@ -1,10 +1,10 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.network.Networks;
 import java.util.Objects;
 
 /**
@@ -46,7 +46,7 @@ public record GetGrpcEndpoint(String topic) implements Request {
                     fields.text("host"),
                     fields.intOr("port", 0),
                     Objects.requireNonNullElse(fields.optionalText("messageType"), ""),
- Objects.requireNonNullElse(fields.optionalText(Networks.ADDRESSES), ""));
+                    Objects.requireNonNullElse(fields.optionalText(Networks.ADDRESSES), ""));
         }
 
         public ExtFields toExt() {
@@ -54,7 +54,7 @@ public record GetGrpcEndpoint(String topic) implements Request {
                     .put("host", host)
                     .put("port", port)
                     .put("messageType", messageType)
- .put(Networks.ADDRESSES, networks.isEmpty() ? null : networks)
+                    .put(Networks.ADDRESSES, networks.isEmpty() ? null : networks)
                     .build();
         }
     }

@@ -3,6 +3,8 @@ package io.pharos.remoting.internal;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.pharos.remoting.access.AddressList;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * protocol. Both ports share the limits. Thread-safe.
  */
 public interface PortGuard {
+    /** When the configured TLS certificate that is in use ends; empty without one. */
+    Optional<Instant> certificateExpiry();
+
     /**
      * Admits a new connection, and adds handlers before the given one, which then reads plain bytes.
      *

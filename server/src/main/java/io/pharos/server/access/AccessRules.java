@@ -174,11 +174,19 @@ public final class AccessRules {
         if (known == null) {
             return accessKey == null ? null : otherSigners.apply(connection, command);
         }
+        Credential other = known.other();
+        return isSigned(connection, command, known.credential())
+                        || (other != null && isSigned(connection, command, other))
+                ? known
+                : null;
+    }
+
+    private static boolean isSigned(Connection connection, Command command, Credential secret) {
         if (connection instanceof VerifiedConnection verified) {
             Credential credential = verified.credential();
-            return credential != null && known.credential().matches(credential) ? known : null;
+            return credential != null && secret.matches(credential);
         }
-        return Signatures.areSigned(command.ext(), command.body(), known.credential()) ? known : null;
+        return Signatures.areSigned(command.ext(), command.body(), secret);
     }
 
     /**

@@ -44,8 +44,18 @@ public final class Credentials {
      *
      * @param planes whose requests it may sign
      * @param brokers broker names that no other credential may register
+     * @param other a second secret that is accepted, and never used to sign, during a rotation; null for none
      */
-    public record Entry(Credential credential, Set<Plane> planes, Set<String> brokers) {
+    public record Entry(
+            Credential credential,
+            Set<Plane> planes,
+            Set<String> brokers,
+            @Nullable Credential other) {
+        /** A credential with one secret. */
+        public Entry(Credential credential, Set<Plane> planes, Set<String> brokers) {
+            this(credential, planes, brokers, null);
+        }
+
         public Entry {
             planes = Set.copyOf(planes);
             brokers = Set.copyOf(brokers);
@@ -170,6 +180,7 @@ public final class Credentials {
         private final String where;
         private String accessKey = "";
         private String secretKey = "";
+        private String otherSecretKey = "";
         private Set<Plane> planes = EnumSet.allOf(Plane.class);
         private Set<String> brokers = Set.of();
 
@@ -181,6 +192,7 @@ public final class Credentials {
             switch (name) {
                 case "accessKey" -> accessKey = text(name, value);
                 case "secretKey" -> secretKey = text(name, value);
+                case "otherSecretKey" -> otherSecretKey = text(name, value);
                 case "planes" -> {
                     planes = EnumSet.noneOf(Plane.class);
                     for (String plane : texts(name, value)) {
@@ -190,7 +202,7 @@ public final class Credentials {
                 case "brokers" -> brokers = Set.copyOf(texts(name, value));
                 default ->
                     throw problem("has the unknown member [" + Quoted.bounded(name)
-                            + "]; known are accessKey, secretKey, planes, brokers");
+                            + "]; known are accessKey, secretKey, planes, brokers, otherSecretKey");
             }
         }
 
@@ -205,7 +217,11 @@ public final class Credentials {
             if (secretKey.isEmpty()) {
                 throw problem("has no secretKey");
             }
-            return new Entry(new Credential(accessKey, secretKey), planes, brokers);
+            return new Entry(
+                    new Credential(accessKey, secretKey),
+                    planes,
+                    brokers,
+                    otherSecretKey.isEmpty() ? null : new Credential(accessKey, otherSecretKey));
         }
 
         private Plane plane(String word) {

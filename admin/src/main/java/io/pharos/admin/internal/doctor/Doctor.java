@@ -71,6 +71,7 @@ public final class Doctor {
                 address -> contents(address, requireNonNull(views.value().get(address)), fences.value()));
         findings.addAll(disagreements(contents.value()));
         findings.addAll(FailingJobs.ofNameServers(client, nameServers));
+        findings.addAll(CertificateChecks.examine(client, nameServers, brokers));
         findings.addAll(OpenControllers.examine(client));
         findings.addAll(QuotaChecks.examine(client, brokers));
         Partial<Map<BrokerClient, List<Finding>>> examined =

@@ -3,8 +3,6 @@ package io.pharos.admin.internal.rpc;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.pharos.protocol.namesrv.GetRouteInfo;
-import io.pharos.protocol.internal.network.Networks;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.protocol.auth.Credential;
@@ -14,7 +12,9 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import java.io.IOException;
@@ -204,7 +204,8 @@ public final class AdminClient implements AutoCloseable {
         if (request instanceof GetBrokerClusterInfo || request instanceof GetRouteInfo) {
             return sendSigned(address, Networks.withField(request, Networks.OWN_ADDRESSES, "true"))
                     .thenApply(response -> {
-                        aliases.putAll(Networks.pairs(requireNonNullElse(response.ext().get(Networks.ALIASES), "")));
+                        aliases.putAll(
+                                Networks.pairs(requireNonNullElse(response.ext().get(Networks.ALIASES), "")));
                         return response;
                     });
         }
@@ -214,7 +215,9 @@ public final class AdminClient implements AutoCloseable {
     private CompletableFuture<Command> sendSigned(String address, Request request) {
         Credential credential = config.credential();
         return client.call(
-                aliases.getOrDefault(address, address), credential == null ? request : new SignedRequest(request, credential), config.timeout());
+                aliases.getOrDefault(address, address),
+                credential == null ? request : new SignedRequest(request, credential),
+                config.timeout());
     }
 
     private Command exchange(String address, Request request) {

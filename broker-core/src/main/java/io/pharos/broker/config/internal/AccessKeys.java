@@ -45,6 +45,8 @@ public final class AccessKeys {
             "userKeyFile",
             "",
             "File with the key that encrypts users' secrets in the store; the same on all replicas.");
+    public static final ConfigKey<String> OTHER_KEY_FILE =
+            path("otherUserKeyFile", "", "File with a second key, which only decrypts, while userKeyFile is rotated.");
     public static final ConfigKey<String> UNAUTHENTICATED = text(
             "authenticationWhitelist", "", Use.PLACE, "Request codes that need no signature, separated by commas.");
     public static final ConfigKey<String> UNAUTHORIZED =
@@ -78,6 +80,7 @@ public final class AccessKeys {
                             REPORT_ONLY,
                             FIRST_USER,
                             KEY_FILE,
+                            OTHER_KEY_FILE,
                             UNAUTHENTICATED,
                             UNAUTHORIZED,
                             PLAIN_ACL,

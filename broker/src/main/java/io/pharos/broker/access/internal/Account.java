@@ -48,7 +48,14 @@ record Account(
                 : planes.contains(Plane.OPERATOR) ? Kind.SUPER : Kind.CLIENT_PLANE;
         Credential credential = entry.credential();
         return new Account(
-                credential.accessKey(), kind, "credentials", !planes.isEmpty(), credential, null, 0, Rights.NONE);
+                credential.accessKey(),
+                kind,
+                "credentials",
+                !planes.isEmpty(),
+                credential,
+                entry.other(),
+                entry.other() == null ? 0 : Long.MAX_VALUE,
+                Rights.NONE);
     }
 
     /** An account of an ACL 1.0 file. */

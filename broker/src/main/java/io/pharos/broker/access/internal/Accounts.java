@@ -35,9 +35,12 @@ final class Accounts {
     Accounts(Settings config, Supplier<Credentials> credentials, List<UserDetails> migrated, Runnable onChange)
             throws IOException {
         this.credentials = credentials;
-        keyFile = config.get(AccessKeys.KEY_FILE).isEmpty()
-                ? null
-                : SecretCipher.ofFile(config.place(AccessKeys.KEY_FILE));
+        SecretCipher current = cipherOf(config, AccessKeys.KEY_FILE);
+        SecretCipher second = cipherOf(config, AccessKeys.OTHER_KEY_FILE);
+        if (current == null && second != null) {
+            throw new IOException("otherUserKeyFile only decrypts; name the key that encrypts in userKeyFile");
+        }
+        keyFile = current == null ? null : current.alsoReading(second);
         table = new UserTable(keyFile, onChange);
         SecretKeys.Pair first = AccessKeys.authenticates(config) ? AccessKeys.firstUser(config) : null;
         if (first != null) {
@@ -48,11 +51,15 @@ final class Accounts {
         migrated.forEach(user -> configure(user, AccessKeys.MIGRATE));
     }
 
+    private static @Nullable SecretCipher cipherOf(Settings config, ConfigKey<String> key) throws IOException {
+        return config.get(key).isEmpty() ? null : SecretCipher.ofFile(key.name(), config.place(key));
+    }
+
     private void configure(UserDetails details, ConfigKey<?> source) {
         StoredUser user = newUser(
                         details.user(), Objects.requireNonNull(details.user().password()))
                 .plus(details.entries());
-        configured.putIfAbsent(user.name(), new UserTable.Row(user, user.toAccount(source.name(), keyFile)));
+        configured.putIfAbsent(user.name(), new UserTable.Row(user, user.toAccount(source.name(), keyFile), false));
     }
 
     StoredUser newUser(UserInfo user, String secret) {

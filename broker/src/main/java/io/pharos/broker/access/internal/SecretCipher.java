@@ -28,16 +28,31 @@ final class SecretCipher {
 
     private final String name;
     private final SecretKeySpec key;
+    private final @Nullable SecretCipher other;
     private final SecureRandom random = new SecureRandom();
 
     SecretCipher(Credential source) {
-        name = source.accessKey();
-        key = new SecretKeySpec(source.deriveKey("pharos user secrets"), "AES");
+        this(source.accessKey(), new SecretKeySpec(source.deriveKey("pharos user secrets"), "AES"), null);
+    }
+
+    private SecretCipher(String name, SecretKeySpec key, @Nullable SecretCipher other) {
+        this.name = name;
+        this.key = key;
+        this.other = other;
+    }
+
+    /** A cipher that also decrypts with a second key, during a rotation. */
+    SecretCipher alsoReading(@Nullable SecretCipher second) {
+        return new SecretCipher(name, key, second);
+    }
+
+    /** Whether only the second key decrypts a text. */
+    boolean needsOtherKey(String user, String text) {
+        return other != null && other.decrypt(user, text) != null && decryptWithOwnKey(user, text) == null;
     }
 
     /** Reads a key file. The exception names the file and the remedy. */
-    static SecretCipher ofFile(Path file) throws IOException {
-        String key = AccessKeys.KEY_FILE.name();
+    static SecretCipher ofFile(String key, Path file) throws IOException {
         String text;
         try {
             if (file.getFileSystem().supportedFileAttributeViews().contains("posix")
@@ -54,7 +69,7 @@ final class SecretCipher {
             throw new IOException(key + " " + file + " has fewer than " + MIN_KEY_CHARS
                     + " characters; create one with: openssl rand -base64 32");
         }
-        return new SecretCipher(new Credential(key, text));
+        return new SecretCipher(new Credential(AccessKeys.KEY_FILE.name(), text));
     }
 
     /** Names the key's source. */
@@ -80,6 +95,11 @@ final class SecretCipher {
     /** Returns null if the text was encrypted with another key, or for another user. */
     @Nullable
     String decrypt(String user, String text) {
+        String secret = decryptWithOwnKey(user, text);
+        return secret != null || other == null ? secret : other.decrypt(user, text);
+    }
+
+    private @Nullable String decryptWithOwnKey(String user, String text) {
         try {
             byte[] bytes = Base64.getDecoder().decode(text);
             if (bytes.length < NONCE_BYTES + TAG_BITS / Byte.SIZE) {

@@ -66,6 +66,7 @@ final class SecretTransfer {
         Credentials.Entry server = accounts.credentials().find(key);
         SecretCipher cipher = server != null && server.planes().contains(Plane.BROKER)
                 ? new SecretCipher(server.credential())
+                        .alsoReading(server.other() == null ? null : new SecretCipher(server.other()))
                 : accounts.keyFile();
         List<String> secrets = new ArrayList<>();
         for (int i = 0; i == 0 || (i == 1 && parts.length == 3 && !parts[1].isEmpty()); i++) {

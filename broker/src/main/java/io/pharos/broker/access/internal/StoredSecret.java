@@ -19,6 +19,13 @@ record StoredSecret(boolean encrypted, String text) {
         return keyFile == null ? null : keyFile.decrypt(user, text);
     }
 
+    /** The same secret, encrypted with the current key if it needs the other one. */
+    StoredSecret withCurrentKey(String user, @Nullable SecretCipher keyFile) {
+        String secret =
+                encrypted && keyFile != null && keyFile.needsOtherKey(user, text) ? reveal(user, keyFile) : null;
+        return secret == null ? this : of(user, secret, keyFile);
+    }
+
     @Override
     public String toString() {
         return "secret";

@@ -51,6 +51,14 @@ record StoredUser(
         return new StoredUser(name, superUser, enabled, next, before, before == null ? 0 : until, entries);
     }
 
+    /** An equal user, unless one of its secrets needs the other key of a rotation. */
+    StoredUser withCurrentKey(@Nullable SecretCipher keyFile) {
+        return withSecrets(
+                secret.withCurrentKey(name, keyFile),
+                previous == null ? null : previous.withCurrentKey(name, keyFile),
+                previousUntil);
+    }
+
     /** Throws {@link IllegalArgumentException} for a source address that is none. */
     Account toAccount(String source, @Nullable SecretCipher keyFile) {
         return new Account(

@@ -216,15 +216,21 @@ final class UserChanges {
         return record;
     }
 
-    /** Stores the users that the configuration creates. A refusal leaves the rest to the next call. */
+    /** Stores the users that the configuration creates, and those that need the other key with the current one. A refusal leaves the rest to the next call. */
     synchronized void storeConfigured() {
         try {
+            // The table must have every change before a user is copied from it.
+            log.requireSettled();
             for (UserTable.Row row : accounts.unstored().toList()) {
                 log.requireSettled();
                 StoredUser user = row.user();
                 store(user.name(), null, user);
                 Audit.changed(
                         "user created", user.name(), new Who(row.account().source(), null), "none", describe(user));
+            }
+            for (StoredUser user : accounts.table().withOtherKey()) {
+                log.requireSettled();
+                store(user.name(), user, user.withCurrentKey(accounts.keyFile()));
             }
         } catch (RequestFailed notYet) {
             LOG.debug("configured users not stored yet reason=[{}]", notYet.remark());

@@ -9,9 +9,11 @@ import io.pharos.server.AccessSetup;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.access.Plane;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** The replicated users of a broker, and the requests about them. Thread-safe. */
 public final class UserService {
@@ -46,9 +48,25 @@ public final class UserService {
         queries.enter(table, admin);
     }
 
-    /** Whether the configuration creates a user that is not stored yet. */
+    /** Whether the configuration creates a user that is not stored yet, or a user is stored with the other key. */
     public boolean hasUnstoredUsers() {
-        return access.accounts.unstored().findAny().isPresent();
+        return access.accounts.unstored().findAny().isPresent()
+                || !access.accounts.table().withOtherKey().isEmpty();
+    }
+
+    /**
+     * Why this broker must not serve as a master; null if it may. A new configured user is the way back from a lost key, so
+     * that lifts it.
+     */
+    public @Nullable String problem() {
+        Collection<UserTable.Row> stored = access.accounts.table().rows();
+        boolean readsNone = !stored.isEmpty()
+                && stored.stream().allMatch(row -> row.account().secret() == null);
+        return access.isEnabled()
+                        && readsNone
+                        && access.accounts.unstored().findAny().isEmpty()
+                ? "userKeyFile decrypts no user's secret; give it the file of the group's other replicas"
+                : null;
     }
 
     /** Tries to store those users. Blocks. */
@@ -93,6 +111,10 @@ public final class UserService {
                 "pharos_users",
                 "Stored users.",
                 () -> access.accounts.table().rows().size());
+        metrics.gauge(
+                "pharos_users_with_other_key",
+                "Stored users whose secrets only otherUserKeyFile decrypts.",
+                () -> access.accounts.table().withOtherKey().size());
         metrics.gauge(
                 "pharos_access_enforced",
                 "1 while requests without a valid signature are denied.",

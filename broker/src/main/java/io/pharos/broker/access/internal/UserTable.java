@@ -33,8 +33,8 @@ final class UserTable implements EncodedComponent {
     private volatile Map<String, Row> rows = new ConcurrentHashMap<>();
     private final AtomicLong retainedBytes = new AtomicLong();
 
-    /** A user, and the account that this broker derives from it with its key file. */
-    record Row(StoredUser user, Account account) {}
+    /** A user, and what this broker derives from it with its key files. */
+    record Row(StoredUser user, Account account, boolean needsOtherKey) {}
 
     UserTable(@Nullable SecretCipher keyFile, Runnable onChange) {
         this.keyFile = keyFile;
@@ -69,6 +69,11 @@ final class UserTable implements EncodedComponent {
         return rows().stream().filter(row -> row.account.secret() == null).count();
     }
 
+    /** The users whose secrets only {@code otherUserKeyFile} decrypts. */
+    List<StoredUser> withOtherKey() {
+        return rows().stream().filter(Row::needsOtherKey).map(Row::user).toList();
+    }
+
     @Override
     public String name() {
         return "users";
@@ -89,7 +94,12 @@ final class UserTable implements EncodedComponent {
 
     private @Nullable Row add(StoredUser user, Map<String, Row> to) {
         retainedBytes.addAndGet(user.retainedBytes());
-        return to.put(user.name(), new Row(user, user.toAccount(UserDetails.STORED, keyFile)));
+        return to.put(
+                user.name(),
+                new Row(
+                        user,
+                        user.toAccount(UserDetails.STORED, keyFile),
+                        !user.withCurrentKey(keyFile).equals(user)));
     }
 
     @Override

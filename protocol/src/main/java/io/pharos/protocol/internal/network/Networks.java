@@ -1,10 +1,10 @@
 package io.pharos.protocol.internal.network;
 
-import io.pharos.protocol.route.Names;
-import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.route.Names;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
@@ -62,7 +62,8 @@ public final class Networks {
     public static SortedMap<String, String> byNetwork(String list) {
         SortedMap<String, String> values = pairs(list);
         if (values.size() > MAX_NETWORKS) {
-            throw new IllegalArgumentException(values.size() + " networks are named, at most " + MAX_NETWORKS + " are allowed");
+            throw new IllegalArgumentException(
+                    values.size() + " networks are named, at most " + MAX_NETWORKS + " are allowed");
         }
         for (String name : values.keySet()) {
             if (!NAME.matcher(name).matches()) {

@@ -35,6 +35,9 @@ public record Build(String version, int featureLevel) {
     /** The field in which a server lists its failing background jobs, one on each line. It is absent without any. */
     public static final String FAILING_JOBS_KEY = "pharosFailingJobs";
 
+    /** The field with the end of a server's TLS certificate, in milliseconds since 1970. It is absent without one. */
+    public static final String CERTIFICATE_EXPIRY_KEY = "pharosCertificateExpiry";
+
     public static final Build CURRENT = new Build(ownVersion(), MAX_LEVEL);
 
     /** A build that predates feature levels. */

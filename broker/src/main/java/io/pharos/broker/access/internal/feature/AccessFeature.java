@@ -45,6 +45,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,6 +148,11 @@ public final class AccessFeature implements Feature {
                 storing.set(false);
             }
         }
+    }
+
+    /** Why this broker would refuse every user; null if it would not. */
+    public @Nullable String problem() {
+        return users.problem();
     }
 
     public AccessControl control() {

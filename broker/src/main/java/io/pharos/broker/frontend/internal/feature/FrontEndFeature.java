@@ -259,6 +259,6 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                 host.isBlank() ? config().get(BrokerKeys.BROKER_IP1) : host,
                 port == 0 || grpcPort == 0 ? grpcPort : port,
                 known == null ? "" : known.attributes().getOrDefault("message.type", ""),
- config().get(BrokerKeys.GRPC_ADVERTISED_ADDRESSES));
+                config().get(BrokerKeys.GRPC_ADVERTISED_ADDRESSES));
     }
 }

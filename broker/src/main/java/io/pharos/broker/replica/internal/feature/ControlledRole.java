@@ -289,6 +289,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
         }
         return storage.store().refusal().isEmpty()
                 && storage.state().problem() == null
+                && !replication.isUnfit()
                 && now - storedNanos < STUCK_NANOS
                 && TimeUnit.MILLISECONDS.toNanos(storage.store().appendingMillis()) < STUCK_NANOS;
     }

@@ -126,6 +126,8 @@ public final class ReplicationFeature implements Feature {
         }
     }
 
+    private volatile Supplier<@Nullable String> otherProblem = () -> null;
+
     /** The tables are those that a slave copies from an Apache RocketMQ master. */
     public ReplicationFeature(
             FeatureContext common,
@@ -332,6 +334,15 @@ public final class ReplicationFeature implements Feature {
 
     public ReplicationStatus status() {
         return mode.status();
+    }
+
+    /** Adds a reason, or null, why this replica cannot be elected. Call it before the start. */
+    public void unfitWhile(Supplier<@Nullable String> problem) {
+        otherProblem = problem;
+    }
+
+    boolean isUnfit() {
+        return otherProblem.get() != null;
     }
 
     /** Blocks until a condition holds; false after the timeout. */
