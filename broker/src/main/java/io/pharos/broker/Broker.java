@@ -28,7 +28,7 @@ import io.pharos.server.access.Plane;
 import io.pharos.server.access.Planes;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
-import io.pharos.server.internal.CertificateExpiry;
+import io.pharos.server.tls.internal.CertificateExpiry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

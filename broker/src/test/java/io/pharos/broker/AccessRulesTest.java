@@ -134,8 +134,8 @@ class AccessRulesTest {
                 assertThat(rig.ask(broker, user, new ViewMessageById("next", offset))
                                 .code())
                         .isEqualTo(ResponseCode.SYSTEM_ERROR);
-                assertThat(rig.ask(broker, user, sendBack("next", offset)).code())
-                        .isEqualTo(ResponseCode.SYSTEM_ERROR);
+                assertThat(rig.ask(broker, user, sendBack("next", offset)).remark())
+                        .isEqualTo("no retry: the message's topic was deleted");
             }
             rig.ok(broker, user, new ViewMessageById("next", own));
             rig.ok(broker, user, sendBack("next", own));

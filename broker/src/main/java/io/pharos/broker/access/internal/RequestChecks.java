@@ -13,6 +13,7 @@ import io.pharos.broker.storage.internal.MessageLookup.Scope;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -218,7 +219,7 @@ public final class RequestChecks {
          */
         private void checkRecord(long offset, List<Resource> named, Exchange exchange) {
             Optional<MessageRecord> record = messages.at(offset, Scope.INCLUDING_EXPIRED);
-            if (record.isEmpty() && !access.isReportOnly()) {
+            if (record.isEmpty() && !access.isReportOnly() && !isSendBackOfDeleted(offset)) {
                 throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + offset);
             }
             record.ifPresent(found -> access.require(
@@ -226,6 +227,12 @@ public final class RequestChecks {
                     descriptor.plane(),
                     needsOf(Stream.concat(named.stream(), Stream.of(MessageLookup.resourceOf(found)))
                             .toList())));
+        }
+
+        /** Its handler stores nothing. After an error, the client would store a retry of the deleted message itself. */
+        private boolean isSendBackOfDeleted(long offset) {
+            return descriptor.spec().equals(SendBack.SPEC)
+                    && store.recordAt(offset).filter(messages::isDeleted).isPresent();
         }
     }
 
