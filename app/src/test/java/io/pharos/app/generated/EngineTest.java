@@ -43,10 +43,7 @@ class EngineTest {
             PairCoverage pairs = new PairCoverage(topology);
             assertThat(pairs.unmet()).isNotEmpty();
             for (long seed = 0; seed < 20_000 && !pairs.unmet().isEmpty(); seed++) {
-                pairs.add(new History(
-                        topology,
-                        new Model(0),
-                        Generator.generate(topology, seed).steps()));
+                pairs.add(new History(Generator.generate(topology, seed).steps()));
             }
             assertThat(pairs.unmet()).as(topology.name()).isEmpty();
         }

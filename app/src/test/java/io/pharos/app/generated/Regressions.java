@@ -86,7 +86,7 @@ final class Regressions {
                         .toList());
     }
 
-    /** A test for each program on these topologies. Not even a known disagreement may occur. */
+    /** A test for each program on these topologies. */
     static Stream<DynamicTest> tests(Path directory, Topology... topologies) {
         return programs().entrySet().stream()
                 .filter(entry -> List.of(topologies).contains(entry.getValue().topology()))

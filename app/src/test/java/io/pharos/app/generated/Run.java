@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -34,7 +33,7 @@ record Run(History history, List<Integer> taken, List<String> transcript, Disagr
     /** Enough for a view that is expected to be wrong. If it was only late, the run ends early and nothing fails. */
     static final Duration SHORT_PATIENCE = Duration.ofMillis(300);
 
-    /** {@code patience} is how long a view may be wrong, unless a known disagreement explains that. */
+    /** {@code patience} is how long a view may be wrong. */
     static Run of(Program program, Path directory, Duration patience) {
         return of(program, directory, patience, Set.of());
     }
@@ -42,16 +41,14 @@ record Run(History history, List<Integer> taken, List<String> transcript, Disagr
     /** A view whose {@link #signature} was reported before gets only the short patience. */
     static Run of(Program program, Path directory, Duration patience, Set<String> reported) {
         Model model = new Model(Clock.system().wallMillis());
-        History history = new History(program.topology(), model, new ArrayList<>());
+        History history = new History(new ArrayList<>());
         List<Integer> taken = new ArrayList<>();
         List<String> transcript = new ArrayList<>();
         List<Step> steps = Stream.concat(program.steps().stream(), FinalSteps.all().stream())
                 .toList();
         Cluster cluster = program.topology().start(directory.resolve("servers"), program.settings(), model::now);
-        Function<Rule, Duration> patienceFor = rule ->
-                KnownDisagreement.explaining(rule, history).isPresent() || reported.contains(signature(rule, history))
-                        ? SHORT_PATIENCE
-                        : patience;
+        Function<Rule, Duration> patienceFor =
+                rule -> reported.contains(signature(rule, history)) ? SHORT_PATIENCE : patience;
         try (World world = new World(model, cluster, patienceFor)) {
             for (int index = 0; index < steps.size(); index++) {
                 Step step = steps.get(index);
@@ -83,26 +80,17 @@ record Run(History history, List<Integer> taken, List<String> transcript, Disagr
         }
     }
 
-    /** Empty also without a disagreement. */
-    Optional<KnownDisagreement> known() {
-        return disagreement == null ? Optional.empty() : KnownDisagreement.explaining(disagreement.rule(), history);
-    }
-
     /** Is the same for disagreements that probably have one cause. */
     String signature() {
         return signature(disagreement.rule(), history);
     }
 
     private static String signature(Rule rule, History history) {
-        return KnownDisagreement.explaining(rule, history)
-                .map(Enum::name)
-                .orElseGet(() -> rule + " in " + history.last().getClass().getSimpleName());
+        return rule + " in " + history.last().getClass().getSimpleName();
     }
 
     boolean failsLike(Run other) {
-        return disagreement != null
-                && disagreement.rule() == other.disagreement.rule()
-                && known().equals(other.known());
+        return disagreement != null && disagreement.rule() == other.disagreement.rule();
     }
 
     /** The steps in sentences, and what was wrong in the last one. */

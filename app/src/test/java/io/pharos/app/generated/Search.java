@@ -7,7 +7,6 @@ import io.pharos.base.Clock;
 import io.pharos.suite.internal.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +19,6 @@ final class Search {
     private static final Duration SHRINK_TIME = Duration.ofSeconds(Long.getLong("shrink", 300));
     private static final double SOAK_MINUTES = Double.parseDouble(System.getProperty("minutes", "2"));
 
-    /** The names of known disagreements that are to fail like new ones, separated by commas. */
-    private static final String WANTED = System.getProperty("find", "");
-
     /** The name of a step's record. A search skips the seeds whose programs lack it. */
     private static final String REQUIRED_STEP = System.getProperty("with");
 
@@ -30,7 +26,6 @@ final class Search {
     private final Topology topology;
     private final Path directory;
     private final PairCoverage pairs;
-    private final Map<KnownDisagreement, Integer> known = new EnumMap<>(KnownDisagreement.class);
 
     /** The first failure of each signature. */
     private final Map<String, AssertionError> failures = new LinkedHashMap<>();
@@ -58,8 +53,8 @@ final class Search {
                 .takeWhile(seed -> !Soak.isRunning() || since(start).compareTo(limit) < 0)
                 .forEach(this::check);
         System.out.printf(
-                "generated user topology=[%s] programs=[%d] steps=[%d] seconds=[%d] stepsPerCpuSecond=[%.0f] pairs=[%s] known=[%s]%n",
-                topology, programs, steps, since(start).toSeconds(), steps * 1e9 / cpuNanos, pairs, known);
+                "generated user topology=[%s] programs=[%d] steps=[%d] seconds=[%d] stepsPerCpuSecond=[%.0f] pairs=[%s]%n",
+                topology, programs, steps, since(start).toSeconds(), steps * 1e9 / cpuNanos, pairs);
         assertAll(failures.values().stream().map(failure -> () -> {
             throw failure;
         }));
@@ -94,12 +89,7 @@ final class Search {
         programs++;
         steps += run.transcript().size();
         pairs.add(run.history());
-        run.known().ifPresent(name -> known.merge(name, 1, Integer::sum));
-        if (run.disagreement() == null
-                || run.known()
-                        .filter(name -> !List.of(WANTED.split(",", -1)).contains(name.name()))
-                        .isPresent()
-                || failures.containsKey(run.signature())) {
+        if (run.disagreement() == null || failures.containsKey(run.signature())) {
             return;
         }
         AssertionError failure = keep == null ? shrunk(seed, program, run) : failure(seed, parse(keep), run);
@@ -130,8 +120,8 @@ final class Search {
 
     private AssertionError failure(long seed, List<Integer> kept, Run run) {
         String keep = kept.stream().map(String::valueOf).collect(Collectors.joining(","));
-        String replay = "./verify --test %s -Dtopology=%s -Dseed=%d -Dkeep=%s -Dpatience=2%s"
-                .formatted(test.getSimpleName(), topology, seed, keep, WANTED.isEmpty() ? "" : " -Dfind=" + WANTED);
+        String replay = "./verify --test %s -Dtopology=%s -Dseed=%d -Dkeep=%s -Dpatience=2"
+                .formatted(test.getSimpleName(), topology, seed, keep);
         return new AssertionError(
                 "seed %d disagrees with the manual:%n%s%nReplay it with: %s".formatted(seed, run.report(), replay),
                 run.disagreement().getCause());
