@@ -7,13 +7,23 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.PushConsumer;
+import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.message.Message;
+import io.pharos.client.producer.Producer;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -274,6 +284,42 @@ class RosterCommandsTest {
         assertThat(second.offsets().get("billing", "orders", 0)).isZero();
         assertThat(second.groups().get("billing").retryMaxTimes()).isEqualTo(3);
         assertThat(second.groupTable().forbidden()).containsOnlyKeys("banned");
+    }
+
+    @Test
+    void groupJoinsUnderLoadWithoutAFailedSendOrASkippedMessage() throws Exception {
+        Set<String> sent = ConcurrentHashMap.newKeySet();
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        try (PharosClient client = PharosClient.builder(cluster.addresses())
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect()) {
+            Producer producer =
+                    client.producer().sendTimeout(Duration.ofMinutes(1)).start();
+            CompletableFuture<Void> load = CompletableFuture.runAsync(
+                    () -> {
+                        for (int onSecond = 0; onSecond < 50; ) {
+                            String body = "m" + sent.size();
+                            onSecond += producer.send(Message.of("orders", body))
+                                            .queue()
+                                            .brokerName()
+                                            .equals("b")
+                                    ? 1
+                                    : 0;
+                            sent.add(body);
+                        }
+                    },
+                    task -> new Thread(task, "load").start());
+
+            addSecond();
+            load.get(2, TimeUnit.MINUTES);
+
+            PushConsumer consumer = client.consumer("billing")
+                    .subscribe("orders")
+                    .startFrom(StartPosition.LATEST)
+                    .listen(message -> received.add(message.text()));
+            await().until(() -> received.containsAll(sent));
+            consumer.close();
+        }
     }
 
     @Test

@@ -17,6 +17,9 @@ import io.pharos.protocol.namesrv.BrokerHeartbeat;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestCertificate;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -186,10 +189,19 @@ class RotationTest {
         TestCertificate own = TestCertificate.create(directory, "localhost", soon);
         String[] tls = {"tls.server.certPath=" + own.certificate(), "tls.server.keyPath=" + own.key()};
         try (TestCluster cluster = new TestCluster(directory, 1)) {
-            cluster.restartNameServer(0, List.of(tls));
+            cluster.restartNameServer(0, List.of(tls[0], tls[1], "metricsPort=0"));
             String broker = cluster.startBroker("a", tls).ref().address();
             String problem = ": its TLS certificate ends at " + soon;
             assertThat(cluster.fails("doctor")).contains(broker + problem, cluster.addresses() + problem);
+
+            try (InputStream page = URI.create(
+                            cluster.nameServer(0).metricsUrl().orElseThrow() + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                assertThat(page)
+                        .asString(StandardCharsets.UTF_8)
+                        .containsPattern("(?m)^pharos_tls_certificate_expiry_timestamp_seconds [1-9]");
+            }
 
             TestCertificate.create(directory, "localhost");
 

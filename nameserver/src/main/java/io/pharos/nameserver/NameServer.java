@@ -43,8 +43,8 @@ import io.pharos.server.Vitals;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
-import io.pharos.server.internal.CertificateExpiry;
 import io.pharos.server.internal.OperatorCheck;
+import io.pharos.server.tls.internal.CertificateExpiry;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -126,7 +126,7 @@ public final class NameServer implements AutoCloseable {
         OperatorCheck operators = access.operatorCheck(config, client, routes);
         peers = PeerSetup.of(config, client, access.peerCredential(), fences, routes, clock, fenceLoop);
         roster = RosterSetup.open(directory.path(), routes, peers, metrics, clock, fenceLoop);
-        AddressAliases aliases = new AddressAliases(NetworkSettings.of(config), kv);
+        AddressAliases aliases = new AddressAliases(networks(), kv);
         watch = WatchSetup.start(config, routes, aliases, clock, timer);
         connections = new OpenConnections(routes::connectionClosed, routes::connectionLost);
         probes = new Probes(connections, Duration.ofMillis(config.get(ServerKeys.LOSS_MILLIS)));
@@ -157,12 +157,18 @@ public final class NameServer implements AutoCloseable {
         startTasks(settings, snapshotsEnabled, clock);
     }
 
+    private NetworkSettings networks() {
+        return NetworkSettings.parse(
+                config.get(NameServerKeys.NETWORK_LISTENERS),
+                config.get(NameServerKeys.NETWORK_ALIASES),
+                config.whole(ServerKeys.LISTEN_PORT));
+    }
+
     private RemotingServer startServer(RequestTable table, Clock clock) throws IOException {
         return RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
                 .name("nameserver")
                 .furtherPorts(
-                        "port in networkListeners",
-                        NetworkSettings.of(config).networksByPort().keySet())
+                        "port in networkListeners", networks().networksByPort().keySet())
                 .listener(connections)
                 .listener(watch)
                 .observer(metrics)

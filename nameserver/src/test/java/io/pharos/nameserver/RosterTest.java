@@ -13,6 +13,7 @@ import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
 import io.pharos.protocol.namesrv.DeleteTopic;
+import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.UnregisterBroker;
 import io.pharos.testkit.ManualClock;
 import java.io.InputStream;
@@ -67,6 +68,30 @@ public class RosterTest {
                 await().atMost(TIMEOUT).until(() -> states(second), List.of(State.RETIRED)::equals);
                 assertThat(first.scrape().all("pharos_missing_broker_groups")).isEmpty();
             }
+        }
+    }
+
+    @Test
+    void duplicateBrokersShowInAMetric() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
+            rig.start();
+            for (String address : List.of("x:1", "y:1", "x:1")) {
+                rig.call(new RegisterBroker(
+                        "a",
+                        address,
+                        "c",
+                        "",
+                        0,
+                        null,
+                        null,
+                        false,
+                        0,
+                        null,
+                        RevisionTest.registration().body()));
+            }
+
+            assertThat(rig.metric("pharos_duplicate_brokers", "addresses", "x:1 y:1"))
+                    .isEqualTo(1);
         }
     }
 

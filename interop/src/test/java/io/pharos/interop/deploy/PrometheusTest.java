@@ -53,10 +53,14 @@ class PrometheusTest {
                         () -> !query("pharos:healthy_replicas:count == 3").isEmpty());
                 assertDashboardHasData(client);
                 // Two series begin with the first discarded transaction or skipped message.
-                // MirrorCommandsTest reads those of regions.
+                // MirrorCommandsTest reads those of regions, RosterTest that of duplicates, and RotationTest that of
+                // TLS.
                 assertThat(Monitoring.metrics())
                         .filteredOn(name -> !name.equals("pharos_discarded_transactions_total")
                                 && !name.equals("pharos_passed_over_messages")
+                                && !name.equals("pharos_missing_broker_groups")
+                                && !name.equals("pharos_duplicate_brokers")
+                                && !name.equals("pharos_tls_certificate_expiry_timestamp_seconds")
                                 && !name.startsWith("pharos_mirror_"))
                         .allSatisfy(name -> assertThat(query("{__name__=~'" + name + "(_count)?'}"))
                                 .as(name)
@@ -82,6 +86,10 @@ class PrometheusTest {
                         () -> firing().stream().anyMatch(List.of("PharosTooFewReplicas", "PharosNoMaster")::contains));
                 brokers.get(2).kill();
                 Kubelet.until("the dead group", () -> firing().contains("PharosGroupDown"));
+                Kubelet.until(
+                        "the roster",
+                        () -> !query("pharos_missing_broker_groups{broker='broker-a'}")
+                                .isEmpty());
             } finally {
                 Programs.kill(server);
             }

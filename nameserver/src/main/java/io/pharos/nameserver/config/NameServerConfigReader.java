@@ -105,7 +105,10 @@ public final class NameServerConfigReader {
         checkProbeResponseTime(config, problems);
         checkPeers(config, problems);
         try {
-            NetworkSettings.of(config);
+            NetworkSettings.parse(
+                    config.get(NameServerKeys.NETWORK_LISTENERS),
+                    config.get(NameServerKeys.NETWORK_ALIASES),
+                    config.whole(ServerKeys.LISTEN_PORT));
         } catch (IllegalArgumentException invalid) {
             problems.add(String.valueOf(invalid.getMessage()));
         }

@@ -1,10 +1,7 @@
 package io.pharos.nameserver.internal;
 
-import io.pharos.nameserver.config.NameServerKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.network.Networks;
-import io.pharos.server.config.ServerKeys;
-import io.pharos.server.config.Settings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,12 +17,11 @@ public record NetworkSettings(Map<Integer, String> networksByPort, Map<String, M
 
     private static final int MAX_PORT = 65_535;
 
-    /** Reads both keys. Throws {@link IllegalArgumentException} with a message that names the key. */
-    public static NetworkSettings of(Settings config) {
-        int listenPort = config.whole(ServerKeys.LISTEN_PORT);
+    /** Parses the values of both keys. Throws {@link IllegalArgumentException} with a message that names the key. */
+    public static NetworkSettings parse(String listeners, String aliases, int listenPort) {
         Map<Integer, String> networks = new HashMap<>();
         try {
-            Networks.byNetwork(config.get(NameServerKeys.NETWORK_LISTENERS)).forEach((network, text) -> {
+            Networks.byNetwork(listeners).forEach((network, text) -> {
                 int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
                 if (port < 1 || port > MAX_PORT || port == listenPort || networks.put(port, network) != null) {
                     throw new IllegalArgumentException("the network " + network + " needs a port of its own from 1 to "
@@ -36,8 +32,7 @@ public record NetworkSettings(Map<Integer, String> networksByPort, Map<String, M
             throw new IllegalArgumentException("networkListeners: " + invalid.getMessage(), invalid);
         }
         try {
-            return new NetworkSettings(
-                    Map.copyOf(networks), parseAliases(config.get(NameServerKeys.NETWORK_ALIASES), networks));
+            return new NetworkSettings(Map.copyOf(networks), parseAliases(aliases, networks));
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException("networkAliases: " + invalid.getMessage(), invalid);
         }

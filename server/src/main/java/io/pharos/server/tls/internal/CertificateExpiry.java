@@ -1,4 +1,4 @@
-package io.pharos.server.internal;
+package io.pharos.server.tls.internal;
 
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.remoting.internal.PortGuard;
