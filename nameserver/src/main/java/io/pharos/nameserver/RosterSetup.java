@@ -18,6 +18,9 @@ record RosterSetup(RosterStore store, Membership membership) {
     /** A burst of registrations costs one write. */
     private static final Duration SAVE_PERIOD = Duration.ofMillis(200);
 
+    /** Brokers choose their names, so the series that carry them need a bound. */
+    private static final int MAX_SERIES = 10;
+
     /** {@code disk} may block. A failed write shows as its failing job. */
     static RosterSetup open(
             Path directory, Routes routes, Fellows peers, NameServerMetrics metrics, Clock clock, Scheduler disk)
@@ -30,13 +33,13 @@ record RosterSetup(RosterStore store, Membership membership) {
                 "pharos_missing_broker_groups",
                 "1 for each broker group of the roster that has no registered replica, and was not drained or removed.",
                 List.of("cluster", "broker"),
-                values -> membership.missing().forEach(group -> values.call(1, group.cluster(), group.name())));
+                values -> membership.missing().stream().limit(MAX_SERIES).forEach(group -> values.call(1, group.cluster(), group.name())));
         metrics.gauges(
                 "pharos_duplicate_brokers",
                 "1 for each pair of running brokers with the same name and id.",
                 List.of("broker", "addresses"),
                 values -> membership
-                        .duplicates()
+                        .duplicates().stream().limit(MAX_SERIES)
                         .forEach(pair -> values.call(1, pair.name(), pair.address() + " " + pair.otherAddress())));
         RosterSetup setup = new RosterSetup(store, membership);
         disk.every(SAVE_PERIOD, setup::save);

@@ -178,7 +178,13 @@ class ShownTest {
             rig.call(new GetRouteInfo("nobody", true, false, null));
             rig.call(new PutKvConfig("ns", "k", "v"));
 
-            assertThat(documented).isNotEmpty().isEqualTo(rig.scrape().families());
+            // These need a fault or TLS, so RosterTest and RotationTest read them.
+            SortedSet<String> exported = new TreeSet<>(List.of(
+                    "pharos_duplicate_brokers",
+                    "pharos_missing_broker_groups",
+                    "pharos_tls_certificate_expiry_timestamp_seconds"));
+            exported.addAll(rig.scrape().families());
+            assertThat(documented).isEqualTo(exported);
         }
     }
 

@@ -2,6 +2,7 @@ package io.pharos.client.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.client.SimulatedCluster;
 import io.pharos.client.SimulatedCluster.Call;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
@@ -63,7 +64,7 @@ class ConsumerSimulationTest {
         if (request instanceof LockQueues lock) {
             return Reply.ok(new LockQueues.Answer(lock.queues()).encode());
         }
-        if (request instanceof UpdateConsumerOffset commit) {
+        if (request instanceof ContinuedPull wrapped && wrapped.request() instanceof UpdateConsumerOffset commit) {
             storedOffset = commit.commitOffset();
         }
         if (request instanceof QueryConsumerOffset && storedOffset < 0) {

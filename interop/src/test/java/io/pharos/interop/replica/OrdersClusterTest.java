@@ -36,7 +36,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OrdersClusterTest {
     private static final String SECRET = "secret";
     private static final int NODES = 3;
+    private static final int ORDER_EXISTS = 409;
 
     @TempDir
     private Path directory;
@@ -69,8 +69,8 @@ class OrdersClusterTest {
     private final int shopPort = TestPorts.reserve();
     private final HttpClient http = HttpClient.newHttpClient();
 
-    /** The message id of each order that the shop has confirmed. */
-    private final Map<String, String> orders = new LinkedHashMap<>();
+    /** Those that the shop has confirmed. */
+    private final List<String> orders = new ArrayList<>();
 
     private final List<String> receivedByGrpc = new ArrayList<>();
     private Optional<Minio> minio = Optional.empty();
@@ -113,29 +113,32 @@ class OrdersClusterTest {
         lost.restart();
 
         awaitBackup(inspector.broker(inspector.awaitHealthy(NODES)));
-        List<String> backedUp = List.copyOf(orders.keySet());
+        List<String> backedUp = List.copyOf(orders);
         // The running consumer reads on, so the restored log reuses offsets that it has passed.
         placeOrders("unsaved");
         brokers.forEach(broker -> broker.process().kill());
-        orders.keySet().retainAll(backedUp);
+        orders.retainAll(backedUp);
         restore(brokers, tierUrl, Files.write(directory.resolve("broker.conf"), tier));
         serve("restored");
 
-        assertThat(place(backedUp.get(0))).as("a repeated order").isEqualTo(orders.get(backedUp.get(0)));
+        assertThatThrownBy(() -> send("shop", Message.of(Inspector.TOPIC, "again").withIdempotencyKey(backedUp.get(0))))
+                .as("a message with the key of a restored order")
+                .hasMessageContaining("transaction");
         assertThat(inspector.records(inspector.routedMaster(), Inspector.TOPIC))
                 .map(record -> StandardCharsets.UTF_8.decode(record.body()).toString())
                 .map(json -> json.replaceAll("^\\{\"id\":\"|\"}$", ""))
                 .filteredOn(order -> !order.startsWith("unsaved"))
-                .containsExactlyInAnyOrderElementsOf(orders.keySet());
-        try (PharosClient stranger = PharosClient.builder(nameServers)
-                .credentials("remoting", SECRET)
+                .containsExactlyInAnyOrderElementsOf(orders);
+        assertThatThrownBy(() -> send("remoting", Message.of(Inspector.TOPIC, "forged")))
+                .hasMessageContaining("no permission");
+    }
+
+    private void send(String user, Message message) {
+        try (PharosClient client = PharosClient.builder(nameServers)
+                .credentials(user, SECRET)
                 .requestTimeout(Inspector.TIMEOUT)
                 .connect()) {
-            assertThatThrownBy(() -> stranger.producer()
-                            .sendTimeout(Inspector.TIMEOUT)
-                            .start()
-                            .send(Message.of(Inspector.TOPIC, "forged")))
-                    .hasMessageContaining("no permission");
+            client.producer().sendTimeout(Inspector.TIMEOUT).start().send(message);
         }
     }
 
@@ -199,16 +202,18 @@ class OrdersClusterTest {
 
     private void startApplications(Path jar, TestCertificate certificate, String master) {
         inspector.createTopic(Inspector.TOPIC, Map.of("dedup.window", "1h"));
-        addUser(master, "shop", Inspector.TOPIC, "shipping");
+        inspector.createTopic("shipments");
+        addUser(master, "shop", List.of(Inspector.TOPIC, "shipments"), List.of("shipping", "tracking"));
         for (String team : List.of("remoting", "grpc")) {
             inspector.createTopic(team);
-            addUser(master, team, team, team);
+            addUser(master, team, List.of(team), List.of(team));
         }
         var unused = lab.springBoot(
                 jar,
                 List.of(
                         "--server.port=" + shopPort,
                         "--pharos.name-server=" + nameServers,
+                        "--pharos.admin.auto-create=false",
                         "--pharos.access-key=shop",
                         "--pharos.secret-key=" + SECRET,
                         "--pharos.tls-ca=" + certificate.certificate()));
@@ -221,14 +226,12 @@ class OrdersClusterTest {
                         "-Dsecret.key=" + SECRET);
     }
 
-    private void addUser(String master, String name, String topic, String group) {
-        inspector
-                .broker(master)
-                .call(new AddUser(new UserDetails(
-                        new UserInfo(name, SECRET, false, true),
-                        List.of(
-                                AclEntry.allow("Topic:" + topic, AclAction.PUB, AclAction.SUB),
-                                AclEntry.allow("Group:" + group, AclAction.SUB)))));
+    private void addUser(String master, String name, List<String> topics, List<String> groups) {
+        List<AclEntry> rights = Stream.concat(
+                        topics.stream().map(topic -> AclEntry.allow("Topic:" + topic, AclAction.PUB, AclAction.SUB)),
+                        groups.stream().map(group -> AclEntry.allow("Group:" + group, AclAction.SUB)))
+                .toList();
+        inspector.broker(master).call(new AddUser(new UserDetails(new UserInfo(name, SECRET, false, true), rights)));
     }
 
     /** Every application sends, and receives what it has sent. */
@@ -249,18 +252,19 @@ class OrdersClusterTest {
     private void placeOrders(String round) {
         for (int i = 0; i < 20; i++) {
             String order = round + "-" + i;
-            orders.put(order, place(order));
+            place(order);
+            orders.add(order);
         }
         Inspector.nowOrEventually("shipped orders")
                 .untilAsserted(() -> assertThat(call("GET", "/shipped"))
-                        .contains(orders.keySet().stream()
+                        .contains(orders.stream()
                                 .map(order -> '"' + order + '"')
                                 .toList()));
     }
 
     /** Repeats the request until it succeeds, as a customer's browser would. */
-    private String place(String order) {
-        return Inspector.nowOrEventually("order " + order).until(() -> call("POST", "/orders/" + order), id -> true);
+    private void place(String order) {
+        Inspector.nowOrEventually("order " + order).until(() -> call("POST", "/orders/" + order), id -> true);
     }
 
     private String call(String method, String path) throws IOException, InterruptedException {
@@ -269,7 +273,7 @@ class OrdersClusterTest {
                         .method(method, HttpRequest.BodyPublishers.noBody())
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() != 200) {
+        if (response.statusCode() != 200 && response.statusCode() != ORDER_EXISTS) {
             throw new IOException(response.body());
         }
         return response.body();
