@@ -17,12 +17,20 @@ public final class Envelopes {
             "org.apache.rocketmq.client.apis.message.Message",
             "org.apache.rocketmq.client.apis.message.MessageView");
 
+    /** Every send asks, so the type's ancestors are searched only once. */
+    private static final ClassValue<Boolean> IS_ENVELOPE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            Class<?> parent = type.getSuperclass();
+            return NAMES.contains(type.getName())
+                    || (parent != null && isEnvelope(parent))
+                    || Stream.of(type.getInterfaces()).anyMatch(Envelopes::isEnvelope);
+        }
+    };
+
     private Envelopes() {}
 
     public static boolean isEnvelope(Class<?> type) {
-        Class<?> parent = type.getSuperclass();
-        return NAMES.contains(type.getName())
-                || (parent != null && isEnvelope(parent))
-                || Stream.of(type.getInterfaces()).anyMatch(Envelopes::isEnvelope);
+        return IS_ENVELOPE.get(type);
     }
 }
