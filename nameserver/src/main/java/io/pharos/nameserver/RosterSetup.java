@@ -33,13 +33,15 @@ record RosterSetup(RosterStore store, Membership membership) {
                 "pharos_missing_broker_groups",
                 "1 for each broker group of the roster that has no registered replica, and was not drained or removed.",
                 List.of("cluster", "broker"),
-                values -> membership.missing().stream().limit(MAX_SERIES).forEach(group -> values.call(1, group.cluster(), group.name())));
+                values -> membership.missing().stream()
+                        .limit(MAX_SERIES)
+                        .forEach(group -> values.call(1, group.cluster(), group.name())));
         metrics.gauges(
                 "pharos_duplicate_brokers",
                 "1 for each pair of running brokers with the same name and id.",
                 List.of("broker", "addresses"),
-                values -> membership
-                        .duplicates().stream().limit(MAX_SERIES)
+                values -> membership.duplicates().stream()
+                        .limit(MAX_SERIES)
                         .forEach(pair -> values.call(1, pair.name(), pair.address() + " " + pair.otherAddress())));
         RosterSetup setup = new RosterSetup(store, membership);
         disk.every(SAVE_PERIOD, setup::save);

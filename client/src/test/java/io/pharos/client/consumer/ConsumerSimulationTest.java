@@ -2,7 +2,6 @@ package io.pharos.client.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.client.SimulatedCluster;
 import io.pharos.client.SimulatedCluster.Call;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
@@ -19,6 +18,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.protocol.message.RecordFormat;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -121,7 +121,8 @@ class OrdersClusterTest {
         restore(brokers, tierUrl, Files.write(directory.resolve("broker.conf"), tier));
         serve("restored");
 
-        assertThatThrownBy(() -> send("shop", Message.of(Inspector.TOPIC, "again").withIdempotencyKey(backedUp.get(0))))
+        assertThatThrownBy(
+                        () -> send("shop", Message.of(Inspector.TOPIC, "again").withIdempotencyKey(backedUp.get(0))))
                 .as("a message with the key of a restored order")
                 .hasMessageContaining("transaction");
         assertThat(inspector.records(inspector.routedMaster(), Inspector.TOPIC))
@@ -257,9 +258,8 @@ class OrdersClusterTest {
         }
         Inspector.nowOrEventually("shipped orders")
                 .untilAsserted(() -> assertThat(call("GET", "/shipped"))
-                        .contains(orders.stream()
-                                .map(order -> '"' + order + '"')
-                                .toList()));
+                        .contains(
+                                orders.stream().map(order -> '"' + order + '"').toList()));
     }
 
     /** Repeats the request until it succeeds, as a customer's browser would. */
