@@ -77,7 +77,7 @@ final class PositionPrograms {
                     "a consumer that was checked after a break repeats nothing after the next",
                     program(SINGLE, PUSH, LOSE, SEND, FETCH, CRASH, SEND, FETCH)),
             entry(
-                    "another member's progress does not vouch for a consumer of lost messages",
+                    "another member's progress does not validate the offset of a consumer of lost messages",
                     program(TWO_REGIONS, PUSH, LOSE, SEND, new Pull(GROUP, 2, QUEUE, 1, true), PULL)),
             entry(
                     "pops follow a reset that a pull has seen first",

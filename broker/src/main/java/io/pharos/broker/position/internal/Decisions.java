@@ -18,7 +18,7 @@ import java.util.Optional;
  * </pre>
  *
  * <p>A {@link Break} changes no phase. It limits the claims of callers that have not read the queue since, each by itself, so
- * one member's progress never vouches for another member's offset. Stored offsets are valid in the current generation, because a
+ * one member's progress never validates another member's offset. Stored offsets are valid in the current generation, because a
  * master moves them back before it serves.
  */
 public final class Decisions {
