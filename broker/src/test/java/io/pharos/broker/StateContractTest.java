@@ -2,16 +2,21 @@ package io.pharos.broker;
 
 import static io.pharos.broker.StateReplica.statesIn;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
 import io.pharos.broker.state.internal.StateRecords;
+import io.pharos.broker.state.internal.TableChange;
+import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.route.DataVersion;
 import io.pharos.store.internal.tier.Compression;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,6 +124,10 @@ class StateContractTest {
         return HISTORIES;
     }
 
+    static Stream<StateHistory> releasedHistories() {
+        return HISTORIES.stream().filter(history -> history.name.matches(".*-(stopped|killed)"));
+    }
+
     static Set<String> components() {
         return emptyStates.keySet();
     }
@@ -186,6 +195,51 @@ class StateContractTest {
         try (StateReplica replica = new StateReplica(store, history.settings)) {
             assertSame(replica.export(), expected.atEnd, "replayed after the previous snapshot");
         }
+    }
+
+    /** Snapshots are written one after another, and only the record of the topic table says that a topic was deleted. */
+    @ParameterizedTest
+    @MethodSource("releasedHistories")
+    void killAfterTheSnapshotOfTheTopicsLosesNoDeletion(StateHistory history) throws Exception {
+        Path store = folder.resolve("store");
+        List<String> topics;
+        try (StateReplica replica = new StateReplica(store, history.settings)) {
+            byte[] table =
+                    Files.readAllBytes(replica.applyTo(history, history.end()).resolve("topics"));
+            topics = List.copyOf(
+                    TopicTable.decode(ByteBuffer.wrap(table)).topics().keySet());
+        }
+        byte[] noTopics = new TopicTable(DataVersion.NONE, new TreeMap<>(), new TreeMap<>()).encode();
+        StateRecords.append(
+                StateReplica.config(store, history.settings),
+                "topics " + StateRecords.hex(TableChange.encode(0, topics, noTopics)));
+        Path killed = copyOf(store);
+        Path expected;
+        try (StateReplica replica = new StateReplica(store, history.settings)) {
+            expected = replica.applyAll();
+        }
+        List<Path> written = new ArrayList<>(generationsOf(store, "topics"));
+        written.add(store.resolve("config/topics.json"));
+        for (Path file : written) {
+            Files.copy(file, killed.resolve(store.relativize(file)), REPLACE_EXISTING);
+        }
+
+        try (StateReplica replica = new StateReplica(killed, history.settings)) {
+            Path export = replica.applyAll();
+
+            assertThat(deletionsIn(export)).containsAll(topics).isEqualTo(deletionsIn(expected));
+            Map<String, String> states = statesIn(expected);
+            // A restart adds the system topics again.
+            states.put("topics", statesIn(export).get("topics"));
+            assertSame(export, states, "replayed after the kill");
+        }
+    }
+
+    private static List<String> deletionsIn(Path export) throws IOException {
+        return Files.readAllLines(export.resolve("offsets-history")).stream()
+                .filter(line -> line.contains(" DELETION "))
+                .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                .toList();
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
@@ -34,13 +35,24 @@ final class StateReplica implements AutoCloseable {
 
     StateReplica(Path directory, List<String> extraSettings) throws Exception {
         this.directory = directory;
-        List<String> settings = new ArrayList<>(List.of(SMALL_INDEX));
-        settings.addAll(List.of("brokerRole", "SLAVE", "brokerId", "1"));
-        settings.addAll(extraSettings);
-        broker = Broker.start(BrokerRig.config(directory, settings.toArray(String[]::new)), new ManualClock());
+        broker = Broker.start(config(directory, extraSettings), new ManualClock());
         StorageFeature storage = broker.features().feature(StorageFeature.class);
         state = storage.state();
         log = storage.store().log();
+    }
+
+    static BrokerConfig config(Path directory, List<String> extraSettings) throws Exception {
+        List<String> settings = new ArrayList<>(List.of(SMALL_INDEX));
+        settings.addAll(List.of("brokerRole", "SLAVE", "brokerId", "1"));
+        settings.addAll(extraSettings);
+        return BrokerRig.config(directory, settings.toArray(String[]::new));
+    }
+
+    /** Applies the whole log, and returns the directory of an export. */
+    Path applyAll() throws IOException {
+        log.replicatedTo(log.end());
+        assertThat(state.catchUp()).isEqualTo(log.end());
+        return export();
     }
 
     /** Applies a history up to an offset, and returns the directory of an export. */

@@ -180,9 +180,18 @@ final class TopicState implements StateComponent {
 
     @Override
     public void apply(ByteBuffer record, long offset) {
-        TableChange change = TableChange.read(new Decoder(record), "topic", 0);
+        TableChange change = read(record);
         change(TopicTable.decode(change.document()).topics(), change.names());
         change.names().forEach(topic -> deletions.accept(topic, offset));
+    }
+
+    @Override
+    public List<String> deletedTopics(ByteBuffer record) {
+        return read(record).names();
+    }
+
+    private static TableChange read(ByteBuffer record) {
+        return TableChange.read(new Decoder(record), "topic", 0);
     }
 
     @Override

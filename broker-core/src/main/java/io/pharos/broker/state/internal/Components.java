@@ -106,9 +106,14 @@ final class Components {
                 onStale.run();
             }
             for (Slot slot : slots) {
-                if (offset >= slot.from && slot.component.name().equals(state.component())) {
+                if (!slot.component.name().equals(state.component())) {
+                    continue;
+                }
+                if (offset >= slot.from) {
                     slot.dirty = true;
                     slot.component.apply(state.change(), offset);
+                } else if (isNew) {
+                    slot.component.deletedTopics(state.change()).forEach(topic -> topicDeleted(topic, offset));
                 }
             }
         } catch (RuntimeException failure) {

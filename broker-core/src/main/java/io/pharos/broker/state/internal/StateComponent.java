@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,14 @@ public interface StateComponent {
      */
     default boolean observe(MessageRecord record, String topic) {
         return false;
+    }
+
+    /**
+     * The topics that one of its records deletes. Asked instead of {@link #apply} if its own snapshot covers the record,
+     * because after a crash the snapshots of other components can be older.
+     */
+    default List<String> deletedTopics(ByteBuffer change) {
+        return List.of();
     }
 
     /**
