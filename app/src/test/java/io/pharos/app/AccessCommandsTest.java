@@ -243,6 +243,24 @@ class AccessCommandsTest {
     }
 
     @Test
+    void addedGroupGetsTheRotatedSecretInsteadOfTheOneInItsFile() throws Exception {
+        secure("a");
+        privateFile("servers.json", "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"s\"}]}");
+        admin("topic create orders");
+        admin("user create shop");
+        admin("user rotate admin --overlap 0s --save " + directory.resolve("rotated.json"));
+        cluster.startBroker("b", SECURED);
+        cluster.ok("user create shop --broker b" + as("servers"));
+
+        assertThat(cluster.fails("broker add b" + as("servers"))).contains("b was not opened", "cluster: shop;");
+        cluster.ok("user delete shop --broker b --yes" + as("servers"));
+        cluster.ok("broker add b" + as("servers"));
+
+        assertThat(cluster.fails("user list --broker b" + as("admin"))).contains("check signature failed");
+        assertThat(cluster.ok("user list --broker b" + as("rotated"))).contains("shop");
+    }
+
+    @Test
     void groupThatMissedARevocationDecidesOnlyForItself() throws Exception {
         cluster.restartNameServer(0, List.of(SECURED[0], SECURED[3]));
         secure("a", "b");

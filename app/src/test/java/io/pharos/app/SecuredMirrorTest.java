@@ -137,7 +137,7 @@ class SecuredMirrorTest {
         await().untilAsserted(() -> assertThat(rig.ok("user list")).doesNotContain("initAuthenticationUser"));
         rig.awaitCopied(rig.east, rig.west);
         rig.west.stop(1);
-        rig.start(rig.west, 1, "authenticationEnabled=false", "authorizationEnabled=false");
+        rig.start(rig.west, 1, "authenticationEnabled=false", "authorizationEnabled=false", "allowWeakerAccess=true");
         awaitRefusal("admits callers that its master denies, because it has authenticationEnabled=false");
 
         rig.west.stop(1);

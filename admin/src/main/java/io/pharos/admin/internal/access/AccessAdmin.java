@@ -15,6 +15,7 @@ import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
+import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.CheckAccess;
 import io.pharos.protocol.internal.access.DeleteAcl;
 import io.pharos.protocol.internal.access.ListDenials;
@@ -310,7 +311,7 @@ public final class AccessAdmin {
     /** Creates the users that a group lacks. It fails for users that exist otherwise, and leaves those as they are. */
     public List<Outcome> addAll(Scope scope, List<UserDetails> users) {
         return onAll(scope, broker -> {
-            Map<BrokerUsers.Added, List<String>> results = addAll(BrokerUsers.of(broker), users);
+            Map<BrokerUsers.Added, List<String>> results = addAll(BrokerUsers.of(broker), users, false);
             String done =
                     results.getOrDefault(BrokerUsers.Added.CREATED, List.of()).size() + " created, "
                             + results.getOrDefault(BrokerUsers.Added.UNCHANGED, List.of())
@@ -325,10 +326,12 @@ public final class AccessAdmin {
         });
     }
 
-    /** The names of the users by outcome. */
-    public static Map<BrokerUsers.Added, List<String>> addAll(BrokerUsers target, List<UserDetails> users) {
+    /** The names of the users by outcome. See {@link AddUser} for {@code replacesConfigured}. */
+    public static Map<BrokerUsers.Added, List<String>> addAll(
+            BrokerUsers target, List<UserDetails> users, boolean replacesConfigured) {
         Map<BrokerUsers.Added, List<String>> results = new EnumMap<>(BrokerUsers.Added.class);
-        users.forEach(user -> results.computeIfAbsent(target.add(user), first -> new ArrayList<>())
+        users.forEach(user -> results.computeIfAbsent(
+                        target.add(new AddUser(user, replacesConfigured)), first -> new ArrayList<>())
                 .add(user.name()));
         return results;
     }

@@ -115,7 +115,13 @@ public record BrokerUsers(AdminClient client, String address) {
 
     /** Creates a user with its entries. A user that exists stays as it is. */
     public Added add(UserDetails details) {
-        Command response = client.call(address, new AddUser(details), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        return add(new AddUser(details));
+    }
+
+    /** As the other {@code add}, but the request may replace a user that the broker's configuration has created. */
+    public Added add(AddUser request) {
+        UserDetails details = request.details();
+        Command response = client.call(address, request, ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
         if (response.code() == ResponseCode.SUCCESS) {
             String exists = response.ext().get(AddUser.EXISTS);
             return exists == null ? Added.CREATED : exists.equals("same") ? Added.UNCHANGED : Added.DIFFERENT;

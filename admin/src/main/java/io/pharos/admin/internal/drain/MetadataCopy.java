@@ -40,6 +40,10 @@ public final class MetadataCopy {
     private final List<BrokerClient> sources;
     private final Predicate<String> wanted;
     private final BrokerClient target;
+
+    /** Whether the target joins the cluster, so that its users must be those of the sources. */
+    private final boolean joins;
+
     private final List<Outcome> failures = new ArrayList<>();
 
     /** The topics and groups that were created, and the topics that the target has with other settings. */
@@ -52,7 +56,8 @@ public final class MetadataCopy {
             List<String> differingUsers,
             List<String> retentionNotCopied) {}
 
-    private MetadataCopy(List<BrokerClient> sources, BrokerClient target, Predicate<String> wanted) {
+    private MetadataCopy(List<BrokerClient> sources, BrokerClient target, Predicate<String> wanted, boolean joins) {
+        this.joins = joins;
         this.sources = sources;
         this.wanted = wanted;
         this.target = target;
@@ -63,13 +68,13 @@ public final class MetadataCopy {
         if (source.name().equals(target.name())) {
             throw AdminException.invalid("the source and the target are the same broker");
         }
-        return copy(List.of(source), target, topic -> true, dryRun);
+        return new MetadataCopy(List.of(source), target, topic -> true, false).run(dryRun);
     }
 
-    /** Copies some topics, and everything else. Where the sources differ, the first one counts. */
+    /** Copies some topics, and everything else, to a group that joins the cluster. Where the sources differ, the first one counts. */
     static Partial<Copied> copy(
             List<BrokerClient> sources, BrokerClient target, Predicate<String> topics, boolean dryRun) {
-        return new MetadataCopy(sources, target, topics).run(dryRun);
+        return new MetadataCopy(sources, target, topics, true).run(dryRun);
     }
 
     private Partial<Copied> run(boolean dryRun) {
@@ -93,10 +98,7 @@ public final class MetadataCopy {
                 .filter(topic ->
                         TopicType.satisfies(existing.getOrDefault(topic.name(), topic), topic.withPermission(0)))
                 .forEach(topic -> existing.remove(topic.name()));
-        List<String> differing = topics.values().stream()
-                .filter(topic -> !TopicType.satisfies(existing.getOrDefault(topic.name(), topic), topic))
-                .map(TopicConfig::name)
-                .toList();
+        List<String> differing = differing(topics, existing);
         topics.keySet().removeAll(existing.keySet());
         if (dryRun) {
             return new Partial<>(
@@ -109,6 +111,9 @@ public final class MetadataCopy {
                             differingUsers,
                             withoutRetention),
                     failures);
+        }
+        if (!topics.isEmpty()) {
+            requireEqualUsers(differingUsers);
         }
         // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
         List<String> createdGroups = createAll(groups, target::putGroups, target::putGroup);
@@ -131,6 +136,22 @@ public final class MetadataCopy {
                         differingUsers,
                         withoutRetention),
                 failures);
+    }
+
+    private void requireEqualUsers(List<String> differing) {
+        if (joins && !differing.isEmpty()) {
+            throw AdminException.rejected(target.name() + " was not opened, because these users have other secrets or"
+                    + " rights there than in the cluster: " + String.join(", ", differing)
+                    + "; delete them there, or start its brokers with empty directories");
+        }
+    }
+
+    /** The topics that the target has with other settings. */
+    private static List<String> differing(Map<String, TopicConfig> topics, Map<String, TopicConfig> existing) {
+        return topics.values().stream()
+                .filter(topic -> !TopicType.satisfies(existing.getOrDefault(topic.name(), topic), topic))
+                .map(TopicConfig::name)
+                .toList();
     }
 
     /** Adds the names of the topics that lose their {@code reserve.time} to the list. */
@@ -175,7 +196,7 @@ public final class MetadataCopy {
                 source -> BrokerUsers.of(source).export().forEach(user -> byName.putIfAbsent(user.name(), user)));
         List<UserDetails> users = List.copyOf(byName.values());
         if (users.isEmpty() || !dryRun) {
-            return AccessAdmin.addAll(BrokerUsers.of(target), users);
+            return AccessAdmin.addAll(BrokerUsers.of(target), users, joins);
         }
         Set<String> existing = BrokerUsers.of(target).list().stream()
                 .filter(BrokerUsers::isUser)

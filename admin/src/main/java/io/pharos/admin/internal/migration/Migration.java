@@ -194,7 +194,7 @@ public final class Migration {
 
     /** The Pharos broker's files have created some users as they were at first, so the master's replace them. */
     private int copyUsers(List<UserDetails> users, BrokerUsers target) {
-        Map<BrokerUsers.Added, List<String>> added = AccessAdmin.addAll(target, users);
+        Map<BrokerUsers.Added, List<String>> added = AccessAdmin.addAll(target, users, false);
         Set<String> different = Set.copyOf(added.getOrDefault(BrokerUsers.Added.DIFFERENT, List.of()));
         int copied = added.getOrDefault(BrokerUsers.Added.CREATED, List.of()).size();
         for (UserDetails user : users) {

@@ -37,6 +37,11 @@ public final class AccessKeys {
             false,
             Use.LIVE,
             "Requests that would be denied are served, and listed by 'pharos acl denials'.");
+    public static final ConfigKey<Boolean> ALLOW_WEAKER = flag(
+            "allowWeakerAccess",
+            false,
+            Use.PLACE,
+            "Serves a store with less authentication or authorization than it has had; remove it afterwards.");
     public static final ConfigKey<String> FIRST_USER = ConfigKey.secret(
             "initAuthenticationUser",
             Use.PLACE,
@@ -78,6 +83,7 @@ public final class AccessKeys {
                     Stream.of(
                             AUTHORIZATION,
                             REPORT_ONLY,
+                            ALLOW_WEAKER,
                             FIRST_USER,
                             KEY_FILE,
                             OTHER_KEY_FILE,
@@ -181,6 +187,10 @@ public final class AccessKeys {
         List<String> remarks = new ArrayList<>();
         if (config.get(REPORT_ONLY) && !authenticates(config)) {
             remarks.add("accessReportOnly=true reports nothing without authenticationEnabled or aclEnable");
+        }
+        if (config.get(ALLOW_WEAKER)) {
+            remarks.add("allowWeakerAccess=true lets a forgotten key open this store; remove it once all replicas have"
+                    + " restarted with their new settings");
         }
         if (config.get(PLAIN_ACL) && !usesPlainAcl(config)) {
             remarks.add("aclEnable=true has no effect beside authenticationEnabled=true, so the accounts of ACL 1.0"

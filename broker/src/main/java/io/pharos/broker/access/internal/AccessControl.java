@@ -107,6 +107,11 @@ public final class AccessControl implements AccessGuard {
         return List.of(groups, replica);
     }
 
+    /** Whether the operator has allowed settings that are weaker than those that the store has recorded. */
+    public boolean allowsWeakerAccess() {
+        return config.get().get(AccessKeys.ALLOW_WEAKER);
+    }
+
     boolean isReportOnly() {
         return config.get().get(AccessKeys.REPORT_ONLY);
     }

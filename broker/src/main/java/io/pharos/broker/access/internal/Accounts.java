@@ -117,6 +117,13 @@ final class Accounts {
         return configured.values().stream().filter(row -> table.find(row.user().name()) == null);
     }
 
+    /** A user as the configuration creates it; null if it creates none of that name. */
+    @Nullable
+    StoredUser configured(String name) {
+        UserTable.Row row = configured.get(name);
+        return row == null ? null : row.user();
+    }
+
     /** The key that would create a user again; null if there is none. */
     @Nullable
     String configuredBy(String name) {

@@ -190,11 +190,27 @@ final class UserChanges {
         byte[] record = after == null ? UserTable.delete(name) : checkedRecord(after);
         long growth = (after == null ? 0 : after.retainedBytes()) - (before == null ? 0 : before.retainedBytes());
         memory.require(growth, ResponseCode.SYSTEM_ERROR, "the user was not changed");
+        commit(record);
+    }
+
+    private void commit(byte[] record) {
         try {
             log.commit(record);
         } catch (IOException failure) {
             throw new RequestFailed(
                     ResponseCode.SERVICE_NOT_AVAILABLE, "change not flushed; send it again: " + failure.getMessage());
+        }
+    }
+
+    /** Records the store's protection. A refusal leaves it to the next call. */
+    synchronized void protect(Protection next) {
+        try {
+            log.requireSettled();
+            Protection before = accounts.table().protection();
+            commit(UserTable.protect(next));
+            Audit.changed("required protection", "store", new Who("configuration", null), before.name(), next.name());
+        } catch (RequestFailed notYet) {
+            LOG.debug("protection not recorded yet reason=[{}]", notYet.remark());
         }
     }
 

@@ -164,13 +164,21 @@ final class UserHandlers {
             if (before == null) {
                 return user;
             }
-            boolean same = before.superUser() == user.superUser()
-                    && before.enabled() == user.enabled()
-                    && Set.copyOf(before.entries()).equals(Set.copyOf(user.entries()))
-                    && secrets.get(0).equals(reveal(before));
+            boolean same = isSame(before, user);
+            StoredUser configured = accounts.configured(name);
+            if (!same && request.replacesConfigured() && configured != null && isSame(before, configured)) {
+                return user;
+            }
             outcome.set(ExtFields.of(AddUser.EXISTS, same ? "same" : "different"));
             return before;
         });
         return Reply.ok(Objects.requireNonNull(outcome.get()));
+    }
+
+    private boolean isSame(StoredUser stored, StoredUser other) {
+        return stored.superUser() == other.superUser()
+                && stored.enabled() == other.enabled()
+                && Set.copyOf(stored.entries()).equals(Set.copyOf(other.entries()))
+                && Objects.equals(reveal(stored), reveal(other));
     }
 }

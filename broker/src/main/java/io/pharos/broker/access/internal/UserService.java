@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 /** The replicated users of a broker, and the requests about them. Thread-safe. */
 public final class UserService {
     private final AccessControl access;
+    private final RequiredProtection protection;
     private final UserChanges changes;
     private final UserHandlers handlers;
     private final UserQueries queries;
 
     public UserService(AccessControl access, AccessSetup setup, StateLog state, MemoryBudget memory, Clock clock) {
         this.access = access;
+        protection = new RequiredProtection(access);
         UserTable table = access.accounts.table();
         changes = new UserChanges(
                 access,
@@ -48,9 +50,14 @@ public final class UserService {
         queries.enter(table, admin);
     }
 
-    /** Whether the configuration creates a user that is not stored yet, or a user is stored with the other key. */
-    public boolean hasUnstoredUsers() {
-        return access.accounts.unstored().findAny().isPresent()
+    public RequiredProtection protection() {
+        return protection;
+    }
+
+    /** Whether the store lacks a user or the protection of the configuration, or has a user with the other key. */
+    public boolean hasUnstoredConfiguration() {
+        return protection.toRecord() != null
+                || access.accounts.unstored().findAny().isPresent()
                 || !access.accounts.table().withOtherKey().isEmpty();
     }
 
@@ -59,6 +66,10 @@ public final class UserService {
      * that lifts it.
      */
     public @Nullable String problem() {
+        String weaker = protection.problem();
+        if (weaker != null) {
+            return weaker;
+        }
         Collection<UserTable.Row> stored = access.accounts.table().rows();
         boolean readsNone = !stored.isEmpty()
                 && stored.stream().allMatch(row -> row.account().secret() == null);
@@ -69,8 +80,12 @@ public final class UserService {
                 : null;
     }
 
-    /** Tries to store those users. Blocks. */
+    /** Tries to store what {@link #hasUnstoredConfiguration} has found. Blocks. */
     public void storeConfigured() {
+        Protection next = protection.toRecord();
+        if (next != null) {
+            changes.protect(next);
+        }
         changes.storeConfigured();
     }
 
@@ -101,6 +116,8 @@ public final class UserService {
         return Map.of(
                 "pharosAccessMode",
                 mode,
+                "pharosRequiredProtection",
+                access.accounts.table().protection().name(),
                 "pharosUnreadableSecrets",
                 Long.toString(access.accounts.table().unreadable()));
     }

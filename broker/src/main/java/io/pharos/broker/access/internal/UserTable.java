@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The replicated users. A record is a byte for its kind, and then a whole {@link StoredUser} or the name of a deleted one.
  * The snapshot is a format byte and a list of users. Thread-safe.
+ *
+ * <p>The store's {@link Protection} is a byte after the deletion of the empty name, and after the snapshot's list. Older builds
+ * ignore both, so an upgrade does not raise the feature level beyond that of users.
  */
 final class UserTable implements EncodedComponent {
     private static final Logger LOG = LoggerFactory.getLogger(UserTable.class);
@@ -32,6 +35,7 @@ final class UserTable implements EncodedComponent {
     private final Runnable onChange;
     private volatile Map<String, Row> rows = new ConcurrentHashMap<>();
     private final AtomicLong retainedBytes = new AtomicLong();
+    private volatile Protection protection = Protection.NONE;
 
     /** A user, and what this broker derives from it with its key files. */
     record Row(StoredUser user, Account account, boolean needsOtherKey) {}
@@ -49,6 +53,14 @@ final class UserTable implements EncodedComponent {
 
     static byte[] delete(String name) {
         return new Encoder().int8(DELETE).utf(name).toBytes();
+    }
+
+    static byte[] protect(Protection protection) {
+        return new Encoder().int8(DELETE).utf("").int8(protection.number).toBytes();
+    }
+
+    Protection protection() {
+        return protection;
     }
 
     @Nullable
@@ -87,9 +99,16 @@ final class UserTable implements EncodedComponent {
     @Override
     public void apply(ByteBuffer change, long offset) {
         Decoder in = new Decoder(change);
-        Row old = in.kind("user", PUT, DELETE) == PUT ? add(StoredUser.read(in), rows) : rows.remove(in.utf());
+        Row old = in.kind("user", PUT, DELETE) == PUT ? add(StoredUser.read(in), rows) : remove(in.utf(), in);
         retainedBytes.addAndGet(old == null ? 0 : -old.user.retainedBytes());
         onChange.run();
+    }
+
+    private @Nullable Row remove(String name, Decoder rest) {
+        if (name.isEmpty() && rest.hasMore()) {
+            protection = Protection.of(rest.int8());
+        }
+        return rows.remove(name);
     }
 
     private @Nullable Row add(StoredUser user, Map<String, Row> to) {
@@ -115,6 +134,7 @@ final class UserTable implements EncodedComponent {
             Row unused = add(user, restored);
         }
         rows = restored;
+        protection = in != null && in.hasMore() ? Protection.of(in.int8()) : Protection.NONE;
         if (unreadable() > 0) {
             LOG.error(
                     "users cannot sign in, because userKeyFile does not decrypt their secrets users=[{}]",
@@ -127,9 +147,13 @@ final class UserTable implements EncodedComponent {
     @Override
     public Snapshot snapshot() {
         List<Row> captured = new ArrayList<>(rows());
+        Protection required = protection;
         return FORMAT.snapshot(out -> {
             captured.sort(Comparator.comparing(row -> row.user.name()));
             out.list(captured, row -> row.user.write(out));
+            if (required != Protection.NONE) {
+                out.int8(required.number);
+            }
         });
     }
 }

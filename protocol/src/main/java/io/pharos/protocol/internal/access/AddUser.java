@@ -1,5 +1,6 @@
 package io.pharos.protocol.internal.access;
 
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.json.Json;
@@ -8,13 +9,30 @@ import java.nio.ByteBuffer;
 /**
  * ADD_USER (31101): creates a user and its entries in one change. The body is a {@link UserDetails} with a password or
  * with sealed secrets. If the user exists, nothing changes, and the response has the field {@link #EXISTS}.
+ *
+ * @param replacesConfigured whether it also replaces a user that is still as the broker's configuration has created it
  */
-public record AddUser(UserDetails details) implements Request {
+public record AddUser(UserDetails details, boolean replacesConfigured) implements Request {
+    private static final String REPLACES_CONFIGURED = "replacesConfigured";
+
     public static final RequestSpec<AddUser> SPEC = new RequestSpec<>(
-            31_101, "ADD_USER", command -> new AddUser(Bodies.read("a user", command.body(), UserDetails::read)));
+            31_101,
+            "ADD_USER",
+            command -> new AddUser(
+                    Bodies.read("a user", command.body(), UserDetails::read),
+                    "true".equals(command.ext().get(REPLACES_CONFIGURED))));
 
     /** {@code same} if the existing user is as the request describes it, else {@code different}. */
     public static final String EXISTS = "exists";
+
+    public AddUser(UserDetails details) {
+        this(details, false);
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return replacesConfigured ? ExtFields.of(REPLACES_CONFIGURED, "true") : ExtFields.EMPTY;
+    }
 
     @Override
     public RequestSpec<AddUser> spec() {

@@ -106,6 +106,7 @@ public final class AccessFeature implements Feature {
                 broker.pool(Pool.ADMIN));
         broker.runtimeInfo(users::runtimeInfo);
         broker.metrics(metrics -> users.show(metrics.server()));
+        broker.onRecover(users.protection()::checkAtStartup);
         broker.onRecover(users::requireKeyFile);
         AccessKeys.remarks(context.config().get()).forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
         if (access.isEnabled()) {
@@ -113,9 +114,13 @@ public final class AccessFeature implements Feature {
             broker.onStart(this::warnOfHiddenUsers);
             broker.authentication((descriptor, plane) -> {
                 descriptors.put(descriptor.spec().code(), descriptor);
-                return checks.gate(descriptor, plane);
+                return users.protection().gate(descriptor, checks.gate(descriptor, plane));
             });
             broker.stage(Stage.AUTHORIZE, checks::step);
+        } else {
+            broker.authentication(users.protection()::gate);
+        }
+        if (access.isEnabled() || access.allowsWeakerAccess()) {
             broker.onStart(() -> context.background().every(REFRESH_PERIOD, () -> refresh(broker.pool(Pool.ADMIN))));
         }
     }
@@ -140,7 +145,7 @@ public final class AccessFeature implements Feature {
 
     private void refresh(Executor admin) {
         access.refresh();
-        if (storage.role().isMaster() && users.hasUnstoredUsers() && !storing.getAndSet(true)) {
+        if (storage.role().isMaster() && users.hasUnstoredConfiguration() && !storing.getAndSet(true)) {
             try {
                 CompletableFuture<Void> unused = CompletableFuture.runAsync(users::storeConfigured, admin)
                         .whenComplete((done, failure) -> storing.set(false));
@@ -150,7 +155,7 @@ public final class AccessFeature implements Feature {
         }
     }
 
-    /** Why this broker would refuse every user; null if it would not. */
+    /** Why this broker would refuse every user or admit everybody; null if it may serve. */
     public @Nullable String problem() {
         return users.problem();
     }
