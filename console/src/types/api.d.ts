@@ -12,9 +12,23 @@ declare namespace Api {
         outPerSecond: number | null;
         diskPercent: number | null;
     };
+    type Verdict = {
+        status:
+            | "ok"
+            | "stopped"
+            | "too_few_replicas"
+            | "store_failure"
+            | "unknown"
+            | "unreachable"
+            | "no_master"
+            | "group_down";
+        reason: string;
+    };
+    type ReplicaState = "up" | "denied" | "unreachable" | "unregistered" | "down";
     type Replica = {
         id: number;
         role: "master" | "slave";
+        state: ReplicaState;
         address: string;
         lagBytes: number | null;
         stats: Stats | null;
@@ -26,7 +40,8 @@ declare namespace Api {
         writesStopped: boolean | null;
         fences: Fence[];
         replicas: Replica[];
-        sendProblem: string | null;
+        sends: Verdict;
+        reads: Verdict;
     };
     type NameServer = { address: string; brokers: number | null };
     type Cluster = Report<{ cluster: { nameServers: NameServer[]; brokers: Broker[] } }>;
@@ -34,7 +49,7 @@ declare namespace Api {
         id: number;
         role: "master" | "slave";
         address: string;
-        up: boolean;
+        state: ReplicaState;
         inSync: boolean | null;
         problem: string | null;
     };

@@ -1,5 +1,13 @@
 package io.pharos.admin;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Verdict;
+import io.pharos.admin.internal.rpc.Outcome;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * Manages the topics and consumer groups of a cluster of Pharos or Apache RocketMQ brokers. It does what {@code pharos topic}
  * and {@code pharos group} do, and needs the same rights. Thread-safe: create one, share it, and close it.
@@ -46,6 +54,28 @@ public final class PharosAdmin implements AutoCloseable {
     /** The operations on consumer groups and their offsets. */
     public Groups groups() {
         return groups;
+    }
+
+    /**
+     * The broker groups of all clusters by name, including those that are down, as {@code pharos cluster} judges them.
+     *
+     * @throws AdminFailure if no name server responds, or a broker denies this caller
+     */
+    public List<BrokerHealth> brokers() {
+        ClusterSnapshot cluster = Session.translate(
+                () -> ClusterSnapshot.read(Roster.read(session.client()).requireResponse(), true));
+        session.requireBrokers(
+                cluster.failures().stream().filter(Outcome::isDenial).toList());
+        return cluster.members().stream()
+                .map(group ->
+                        new BrokerHealth(group.name(), problem(group, group.sends()), problem(group, group.reads())))
+                .toList();
+    }
+
+    private static Optional<String> problem(BrokerGroup group, Verdict verdict) {
+        return verdict.status() == Verdict.Status.OK
+                ? Optional.empty()
+                : Optional.of(group.name() + " " + verdict.reason());
     }
 
     /** Closes the connections and stops the threads. Later operations throw {@link IllegalStateException}. */

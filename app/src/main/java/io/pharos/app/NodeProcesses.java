@@ -2,14 +2,13 @@ package io.pharos.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pharos.admin.internal.cluster.Discovery;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
-import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.base.Clock;
-import io.pharos.protocol.route.ClusterInfo;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -105,18 +103,17 @@ final class NodeProcesses {
             if (!haveBooted()) {
                 continue;
             }
-            Partial<Map<String, ClusterInfo>> views = new Discovery(client).views();
-            if (views.value().isEmpty() && ++failures == MAX_FAILED_QUERIES) {
+            Roster roster = Roster.read(client);
+            if (roster.views().isEmpty() && ++failures == MAX_FAILED_QUERIES) {
                 // The servers run and are not just slow, so they require credentials.
                 return 0;
             }
-            for (ReplicaGroups.Group group :
-                    ReplicaGroups.read(client, views.value().values(), Set.of()).groups()) {
-                List<ReplicaGroups.Replica> healthy = group.replicas().stream()
+            for (BrokerGroup group : ClusterSnapshot.read(roster, false).replicated()) {
+                List<Replica> healthy = group.replicas().stream()
                         .filter(replica -> replica.problem() == null && Boolean.TRUE.equals(replica.inSync()))
                         .toList();
-                for (ReplicaGroups.Replica replica : healthy) {
-                    if (healthy.size() >= layout.nodes() && replica.role() == Topology.Role.MASTER) {
+                for (Replica replica : healthy) {
+                    if (healthy.size() >= layout.nodes() && replica.role() == Replica.Role.MASTER) {
                         String address = replica.address();
                         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
                     }

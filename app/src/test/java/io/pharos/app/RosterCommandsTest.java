@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Roster;
-import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PushConsumer;
 import io.pharos.client.consumer.StartPosition;
@@ -178,15 +177,6 @@ class RosterCommandsTest {
                             case SLAVE -> "pharos broker remove b --slave 1";
                             case BROKER_GROUP -> "[group_down] b";
                         }));
-        assertThat(Topology.read(first.client()).value().brokers())
-                .map(group -> group.name() + " " + group.replicas().size() + " " + group.sendProblem())
-                .containsExactly(
-                        "a 1 null",
-                        switch (outage) {
-                            case NAME_SERVER -> "b 1 null";
-                            case SLAVE -> "b 2 null";
-                            case BROKER_GROUP -> "b 1 no replica is registered";
-                        });
         for (Row row : changes()) {
             cluster.expect(misses ? 1 : 0, row.command);
             assertThat(row.hasEffect.getAsBoolean()).as(row.command).isEqualTo(!(misses && row.destroys));

@@ -2,9 +2,8 @@ package io.pharos.bench;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -104,20 +102,19 @@ final class BrokerGroup implements AutoCloseable {
     Broker awaitMaster() throws IOException {
         long start = System.nanoTime();
         while (true) {
-            ReplicaGroups state = ReplicaGroups.read(
-                    admin, new Discovery(admin).views().value().values(), Set.of());
-            List<ReplicaGroups.Replica> healthy = state.groups().stream()
+            ClusterSnapshot state = ClusterSnapshot.read(admin);
+            List<Replica> healthy = state.groups().stream()
                     .flatMap(group -> group.replicas().stream())
                     .filter(replica -> replica.problem() == null && !Boolean.FALSE.equals(replica.inSync()))
                     .toList();
             for (Broker broker : healthy.size() == brokers.size() ? brokers : List.<Broker>of()) {
                 if (healthy.stream()
-                        .anyMatch(replica -> replica.role() == Topology.Role.MASTER
+                        .anyMatch(replica -> replica.role() == Replica.Role.MASTER
                                 && replica.address().endsWith(":" + broker.port()))) {
                     return broker;
                 }
             }
-            requireInTime(start, "the replicas are not in sync: " + state);
+            requireInTime(start, "the replicas are not in sync: " + state.groups());
             Server.pause(Duration.ofMillis(250));
         }
     }

@@ -75,8 +75,8 @@ class OutageTest {
             assertThat(api.get(path).at("/failures/0/target").asText()).as(path).isEqualTo("b");
         }
         assertThat(api.get("/samples").at("/samples/0/lag").isNull()).isTrue();
-        assertThat(api.get("/cluster").at("/cluster/brokers/1/sendProblem").asText())
-                .isEqualTo("no replica is registered");
+        assertThat(api.get("/cluster").at("/cluster/brokers/1/sends/status").asText())
+                .isEqualTo("group_down");
         assertThat(api.expect(502, "POST", RESET, "{'topic':'orders','to':'latest'}")
                         .get("error")
                         .asText())

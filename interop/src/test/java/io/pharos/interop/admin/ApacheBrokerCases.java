@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.TopicDescription;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.ClusterAdmin;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
@@ -181,8 +181,9 @@ abstract class ApacheBrokerCases {
         assertThat(configs.setOnBrokers(Scope.ALL, Map.of("fileReservedTime", "soon")))
                 .extracting(Outcome::ok)
                 .containsExactly(false);
-        assertThat(new ClusterAdmin(client).overview().value().brokers())
-                .extracting(status -> requireNonNull(status.stats()).version())
+        assertThat(ClusterSnapshot.read(client).groups())
+                .extracting(group ->
+                        requireNonNull(group.master().orElseThrow().stats()).version())
                 .containsExactly(release.name());
     }
 

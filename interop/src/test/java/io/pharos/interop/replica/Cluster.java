@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.LogSummary;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.Subnet;
 import io.pharos.interop.peer.Tmpfs;
@@ -201,10 +200,8 @@ final class Cluster implements AutoCloseable {
     Machine awaitRepaired() {
         AtomicReference<String> master = new AtomicReference<>();
         Inspector.eventually("repaired replicas").untilAsserted(() -> {
-            List<ReplicaGroups.Replica> replicas =
-                    inspector.state().groups().get(0).replicas();
-            List<ReplicaGroups.Replica> complete =
-                    replicas.stream().filter(this::isComplete).toList();
+            List<Replica> replicas = inspector.state().groups().get(0).replicas();
+            List<Replica> complete = replicas.stream().filter(this::isComplete).toList();
             assertThat(complete).as("%s", replicas).hasSize(MACHINES);
             if (bucket.isEmpty()) {
                 assertThat(complete.stream()
@@ -214,7 +211,7 @@ final class Cluster implements AutoCloseable {
                         .hasSize(1);
             }
             master.set(complete.stream()
-                    .filter(replica -> replica.role() == Topology.Role.MASTER)
+                    .filter(replica -> replica.role() == Replica.Role.MASTER)
                     .findFirst()
                     .orElseThrow()
                     .address());
@@ -222,7 +219,7 @@ final class Cluster implements AutoCloseable {
         return at(master.get());
     }
 
-    private boolean isComplete(ReplicaGroups.Replica replica) {
+    private boolean isComplete(Replica replica) {
         LogSummary log = replica.log();
         return replica.problem() == null
                 && Boolean.TRUE.equals(replica.inSync())

@@ -2,8 +2,8 @@ package io.pharos.interop.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.PreviousBuild;
@@ -107,7 +107,7 @@ class ClusterRestartTest {
                 load.failures());
         assertThat(inspector.state().groups().stream()
                         .flatMap(group -> group.replicas().stream())
-                        .filter(replica -> replica.role() == Topology.Role.MASTER)
+                        .filter(replica -> replica.role() == Replica.Role.MASTER)
                         .map(replica -> replica.address().split(":", -1)[0]))
                 .hasSize(GROUPS.size())
                 .doesNotHaveDuplicates();
@@ -115,7 +115,7 @@ class ClusterRestartTest {
 
     private void replace(int old, MixedLoad load) throws Exception {
         int added = old + MACHINES;
-        ReplicaGroups state = inspector.state();
+        ClusterSnapshot state = inspector.state();
         startNameServer(Lab.ownClasspath(), added, old, added + 1);
         GROUPS.forEach(group -> startBroker(Lab.ownClasspath(), group, added, old + 1));
         run(old, "controller replace n" + old + " n" + added + " " + controllers.get(added));

@@ -6,12 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.QueueRange;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
-import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
@@ -30,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
@@ -88,20 +88,20 @@ final class Inspector implements AutoCloseable {
         return new BrokerClient(client, new BrokerRef("DefaultCluster", GROUP, address, List.of()));
     }
 
-    ReplicaGroups state() {
-        return ReplicaGroups.read(client, new Discovery(client).views().value().values(), Set.of());
+    ClusterSnapshot state() {
+        return ClusterSnapshot.read(Roster.read(client), false);
     }
 
     /** Waits until this many replicas are healthy, and returns the master's address. */
     String awaitHealthy(int replicas) {
         AtomicReference<String> master = new AtomicReference<>();
         eventually("healthy replicas").untilAsserted(() -> {
-            List<ReplicaGroups.Replica> healthy = state().groups().get(0).replicas().stream()
+            List<Replica> healthy = state().groups().get(0).replicas().stream()
                     .filter(replica -> replica.problem() == null && !Boolean.FALSE.equals(replica.inSync()))
                     .toList();
             assertThat(healthy).hasSize(replicas);
             master.set(healthy.stream()
-                    .filter(replica -> replica.role() == Topology.Role.MASTER)
+                    .filter(replica -> replica.role() == Replica.Role.MASTER)
                     .findFirst()
                     .orElseThrow()
                     .address());

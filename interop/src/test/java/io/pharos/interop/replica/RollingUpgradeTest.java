@@ -3,8 +3,9 @@ package io.pharos.interop.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.PreviousBuild;
@@ -230,12 +231,12 @@ class RollingUpgradeTest {
         });
     }
 
-    private ReplicaGroups.Group group() {
+    private BrokerGroup group() {
         return inspector.state().groups().get(0);
     }
 
     /** The newest one at its address. */
-    private ReplicaGroups.Replica replica(Server broker) {
+    private Replica replica(Server broker) {
         return group().replicas().stream()
                 .filter(replica -> replica.address().equals(broker.address))
                 .reduce((older, newer) -> newer)

@@ -57,6 +57,15 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
     /** For more topics, the whole table is cheaper. */
     private static final int MAX_SINGLE_LOOKUPS = 500;
 
+    /** A client for the process at an address, whatever its role. */
+    public static BrokerClient at(AdminClient client, String name, String address) {
+        return new BrokerClient(client, new BrokerRef("", name, address, List.of()));
+    }
+
+    public static BrokerClient at(AdminClient client, String address) {
+        return at(client, address, address);
+    }
+
     public String name() {
         return ref.name();
     }

@@ -2,10 +2,12 @@ package io.pharos.admin.internal.cluster;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.json.NotInJson;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
@@ -17,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries the controllers and moves the master role. */
 public final class ControllerAdmin {
+    static final String RUNTIME_KEY = "pharosControllerAddr";
+
     private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ROUTE_POLL = Duration.ofMillis(50);
 
@@ -49,9 +54,10 @@ public final class ControllerAdmin {
             String address,
             Role role,
             @Nullable String problem,
-            @Nullable Build build) {
+            @Nullable Build build,
+            @NotInJson boolean deniesCaller) {
         public Voter(String address, Role role, @Nullable String problem) {
-            this(address, role, problem, null);
+            this(address, role, problem, null, false);
         }
 
         /** Whether it takes part in a Raft group that has a leader. */
@@ -98,9 +104,14 @@ public final class ControllerAdmin {
             Role role = Boolean.parseBoolean(response.ext().get("isLeader")) ? Role.LEADER : follower;
             String remark = response.remark();
             Build build = response.ext().get(Build.VERSION_KEY) == null ? null : Build.from(response.ext()::get);
-            return new Voter(address, role, remark == null || remark.isBlank() ? null : remark, build);
+            return new Voter(address, role, remark == null || remark.isBlank() ? null : remark, build, false);
         } catch (AdminException failure) {
-            return new Voter(address, Role.FAILED, failure.getMessage().replace("from broker", "from controller"));
+            return new Voter(
+                    address,
+                    Role.FAILED,
+                    failure.getMessage().replace("from broker", "from controller"),
+                    null,
+                    failure.hasCode(ResponseCode.NO_PERMISSION));
         }
     }
 
@@ -113,6 +124,27 @@ public final class ControllerAdmin {
     /** The leader's view of all groups. Apache RocketMQ's controller and older builds return none. */
     public List<GetSyncStateData.Group> allGroups(String leader) {
         return client.read(leader, new GetSyncStateData(List.of(), true), GetSyncStateData::decodeGroups);
+    }
+
+    /** The view of a group that the leader among its controllers has; null without one that responds. */
+    GetSyncStateData.@Nullable Group decided(List<Voter> voters, List<String> controllers, String name) {
+        return voters.stream()
+                .filter(voter -> voter.role() == Role.LEADER && controllers.contains(voter.address()))
+                .findFirst()
+                .flatMap(leader -> AdminClient.attempt(leader.address(), address -> group(address, name))
+                        .value())
+                .flatMap(group -> group)
+                .orElse(null);
+    }
+
+    /** The other groups of the leaders that respond, by name. */
+    Map<String, GetSyncStateData.Group> groupsExcept(List<Voter> voters, Set<String> names) {
+        return voters.stream()
+                .filter(voter -> voter.role() == Role.LEADER)
+                .flatMap(leader -> AdminClient.attempt(leader.address(), this::allGroups).value().stream())
+                .flatMap(List::stream)
+                .filter(group -> !names.contains(group.name()))
+                .collect(Collectors.toMap(GetSyncStateData.Group::name, group -> group, (first, other) -> first));
     }
 
     /** The controllers in the configuration of the name servers that show it to this caller. */
@@ -163,11 +195,11 @@ public final class ControllerAdmin {
         AdminException last = AdminException.rejected("broker " + broker + " has no registered replica");
         for (String address : replicas) {
             try {
-                String list = ReplicaGroups.process(client, ref.cluster(), ref.name(), address)
+                String list = BrokerClient.at(client, ref.name(), address)
                         .runtime()
                         .stats()
                         .values()
-                        .get(ReplicaGroups.CONTROLLER_ADDR);
+                        .get(RUNTIME_KEY);
                 if (list != null) {
                     return addresses(list);
                 }
@@ -234,10 +266,7 @@ public final class ControllerAdmin {
     }
 
     private Map<String, String> runtimeAt(String broker, String address) {
-        return ReplicaGroups.process(client, "", broker, address)
-                .runtime()
-                .stats()
-                .values();
+        return BrokerClient.at(client, broker, address).runtime().stats().values();
     }
 
     /** Makes the controller forget a replica that is down and not in the sync state set. */

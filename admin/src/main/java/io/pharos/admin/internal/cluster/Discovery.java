@@ -8,7 +8,6 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.DeleteTopic;
-import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.protocol.route.QueueData;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,31 +36,13 @@ public final class Discovery {
 
     /** The brokers that each name server knows. */
     public Partial<Map<String, ClusterInfo>> views() {
-        return client.gather(
-                client.nameServers(), address -> client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode));
+        return Roster.views(client, client.nameServers());
     }
 
-    /** All brokers, by name. Throws if no name server responds. */
+    /** The registered brokers, by name. Throws if no name server responds. */
     public Partial<List<BrokerClient>> brokers() {
-        return brokersOf(views());
-    }
-
-    /** The brokers in these views. Throws if there is no view. */
-    public Partial<List<BrokerClient>> brokersOf(Partial<Map<String, ClusterInfo>> views) {
-        if (views.value().isEmpty()) {
-            views.requireComplete();
-        }
-        Map<String, BrokerRef> merged = new TreeMap<>();
-        for (ClusterInfo view : views.value().values()) {
-            view.brokers()
-                    .forEach((name, data) -> merged.merge(
-                            name, BrokerRef.of(data), (first, other) -> first.master() == null ? other : first));
-        }
-        return new Partial<>(
-                merged.values().stream()
-                        .map(ref -> new BrokerClient(client, ref))
-                        .toList(),
-                views.failures());
+        Roster registered = Roster.of(client, views(), Map.of());
+        return new Partial<>(registered.brokers(), registered.unreachable());
     }
 
     /** The broker with this name or master address. */
@@ -75,17 +55,16 @@ public final class Discovery {
      * servers only without a roster, because only then might those know further brokers.
      */
     public <T> Partial<Map<BrokerClient, T>> query(Scope scope, Function<BrokerClient, T> query) {
-        Partial<Map<String, ClusterInfo>> views = views();
-        Partial<List<BrokerClient>> brokers = brokersOf(views);
-        Roster roster = Roster.read(client, views.value());
+        Roster roster = Roster.read(client);
+        List<BrokerClient> brokers = roster.brokers();
         new Partial<>(
                         scope,
                         roster.failures(Scope.ALL).stream()
                                 .filter(down -> scope.brokers().contains(down.target()))
                                 .toList())
                 .requireComplete();
-        return client.gather(scope.select(brokers.value()), query)
-                .plus(roster.isKept() ? roster.failures(scope) : brokers.failures());
+        return client.gather(scope.select(brokers), query)
+                .plus(roster.isKept() ? roster.failures(scope) : roster.unreachable());
     }
 
     /**
@@ -93,10 +72,8 @@ public final class Discovery {
      * failure: it takes the routes from the brokers' registrations when it returns.
      */
     public List<Outcome> deleteRoutes(@Nullable String cluster, Collection<String> topics, String done) {
-        Partial<Map<String, ClusterInfo>> views = views();
-        List<String> needed = Roster.read(client, views.value()).isKept()
-                ? List.copyOf(views.value().keySet())
-                : client.nameServers();
+        Roster roster = Roster.read(client);
+        Collection<String> needed = roster.isKept() ? roster.views().keySet() : client.nameServers();
         return client.apply(needed, address -> {
             topics.forEach(topic -> client.call(address, new DeleteTopic(topic, cluster)));
             return done;
@@ -192,22 +169,22 @@ public final class Discovery {
 
     /** The responding name servers that list a broker as read-only. */
     public List<String> nameServersStopping(BrokerClient broker) {
-        return client
-                .gather(
-                        client.nameServers(),
-                        address -> client.read(
-                                        address,
-                                        new GetRouteInfo(ResourceNames.SELF_TEST_TOPIC, true, false, null),
-                                        RouteCodec::decode)
-                                .queues())
-                .value()
-                .entrySet()
-                .stream()
-                .filter(route -> route.getValue().stream()
-                        .anyMatch(queues -> queues.brokerName().equals(broker.name())
-                                && !Permissions.canWrite(queues.permission())))
+        return client.map(client.nameServers(), this::readOnlyBrokers).entrySet().stream()
+                .filter(server -> server.getValue().contains(broker.name()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** The brokers that a name server lists as read-only; none if it does not respond. */
+    Set<String> readOnlyBrokers(String nameServer) {
+        GetRouteInfo request = new GetRouteInfo(ResourceNames.SELF_TEST_TOPIC, true, false, null);
+        return AdminClient.attempt(nameServer, address -> client.read(address, request, RouteCodec::decode))
+                .value()
+                .stream()
+                .flatMap(route -> route.queues().stream())
+                .filter(queues -> !Permissions.canWrite(queues.permission()))
+                .map(QueueData::brokerName)
+                .collect(Collectors.toSet());
     }
 
     private static List<BrokerRef> writable(TopicRoute route) {

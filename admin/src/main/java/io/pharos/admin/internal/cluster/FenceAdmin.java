@@ -15,6 +15,7 @@ import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.WipeWritePermission;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -56,10 +57,13 @@ public final class FenceAdmin {
 
     /** The fences of one name server; empty if it does not support fences. */
     public Optional<List<Fence>> fencesOf(String nameServer) {
-        return client.find(nameServer, new ListFences(), UNSUPPORTED, DecisionList::decode)
-                .map(list -> list.decisions().stream()
-                        .map(decision -> fence(nameServer, decision))
-                        .toList());
+        return client.find(nameServer, new ListFences(), UNSUPPORTED, body -> decode(nameServer, body));
+    }
+
+    static List<Fence> decode(String nameServer, ByteBuffer body) {
+        return AdminClient.decode(nameServer, body, DecisionList::decode).decisions().stream()
+                .map(decision -> fence(nameServer, decision))
+                .toList();
     }
 
     public List<Outcome> set(

@@ -3,12 +3,15 @@ package io.pharos.admin.internal.cluster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.List;
 import java.util.Map;
@@ -21,27 +24,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Who belongs to the cluster, according to the name servers that respond.
+ * The members of the cluster, according to the name servers that respond. It is the first step of a {@link ClusterSnapshot}, and
+ * all that a command needs to find its brokers.
  *
+ * @param views the registered brokers of each name server that responds
+ * @param unreachable the other name servers
  * @param nameServers those that keep a roster; none of Apache RocketMQ or of Pharos 1.0 does
- * @param registered the groups of which any name server lists a replica now
+ * @param registrations by group, preferably from a name server that lists its master
  */
 public record Roster(
         AdminClient client,
+        Map<String, ClusterInfo> views,
+        List<Outcome> unreachable,
         List<String> nameServers,
+        SortedMap<String, BrokerData> registrations,
         SortedMap<String, RosterEntry> groups,
-        List<BrokerRoster.Duplicate> duplicates,
-        Set<String> registered) {
-
+        List<BrokerRoster.Duplicate> duplicates) {
     public static Roster read(AdminClient client) {
-        return read(client, new Discovery(client).views().value());
+        return read(client, client.nameServers());
     }
 
-    /** Queries the name servers that have responded with these views. */
-    public static Roster read(AdminClient client, Map<String, ClusterInfo> views) {
+    public static Roster read(AdminClient client, List<String> addresses) {
+        Partial<Map<String, ClusterInfo>> views = views(client, addresses);
         Map<String, BrokerRoster> rosters = new TreeMap<>();
         client.gather(
-                        views.keySet(),
+                        views.value().keySet(),
                         address -> client.find(
                                 address,
                                 new GetBrokerRoster(),
@@ -49,9 +56,27 @@ public record Roster(
                                 BrokerRoster::decode))
                 .value()
                 .forEach((address, roster) -> roster.ifPresent(found -> rosters.put(address, found)));
+        return of(client, views, rosters);
+    }
+
+    static Partial<Map<String, ClusterInfo>> views(AdminClient client, List<String> addresses) {
+        return client.gather(
+                addresses, address -> client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode));
+    }
+
+    static Roster of(AdminClient client, Partial<Map<String, ClusterInfo>> views, Map<String, BrokerRoster> rosters) {
+        SortedMap<String, BrokerData> registrations = new TreeMap<>();
+        views.value()
+                .values()
+                .forEach(view -> view.brokers()
+                        .forEach((name, data) -> registrations.merge(
+                                name, data, (first, other) -> first.addresses().containsKey(0L) ? first : other)));
         return new Roster(
                 client,
+                views.value(),
+                views.failures(),
                 List.copyOf(rosters.keySet()),
+                registrations,
                 rosters.values().stream()
                         .flatMap(roster -> roster.groups().stream())
                         .collect(Collectors.toMap(
@@ -59,10 +84,46 @@ public record Roster(
                 rosters.values().stream()
                         .flatMap(roster -> roster.duplicates().stream())
                         .distinct()
-                        .toList(),
-                views.values().stream()
-                        .flatMap(view -> view.brokers().keySet().stream())
-                        .collect(Collectors.toSet()));
+                        .toList());
+    }
+
+    /** Throws if no name server has responded. */
+    public Roster requireResponse() {
+        if (views.isEmpty()) {
+            new Partial<>(views, unreachable).requireComplete();
+        }
+        return this;
+    }
+
+    /** The registered brokers, by name. Throws if no name server has responded. */
+    public List<BrokerClient> brokers() {
+        return requireResponse().registrations.values().stream()
+                .map(data -> new BrokerClient(client, BrokerRef.of(data)))
+                .toList();
+    }
+
+    /** The groups of which any name server lists a replica now. */
+    public Set<String> registered() {
+        return registrations.keySet();
+    }
+
+    /** A group's addresses by broker id, on each name server that lists it. */
+    public Map<String, Map<Long, String>> addressesOf(String name) {
+        Map<String, Map<Long, String>> addresses = new TreeMap<>();
+        views.forEach((server, view) -> Optional.ofNullable(view.brokers().get(name))
+                .ifPresent(group -> addresses.put(server, group.addresses())));
+        return addresses;
+    }
+
+    /** Empty for an unknown group. */
+    String clusterOf(String name) {
+        BrokerData data = registrations.get(name);
+        return data == null ? find(name).map(RosterEntry::cluster).orElse("") : data.cluster();
+    }
+
+    /** Whether a group was drained or removed. */
+    public boolean isRetired(String name) {
+        return groups.containsKey(name) && !isMember(name);
     }
 
     /** Whether the members are known, so that the other name servers are not needed to find them. */
@@ -76,7 +137,7 @@ public record Roster(
 
     /** Whether a group is expected to run. Without a record, every registered one is. */
     public boolean isMember(String name) {
-        return find(name).map(group -> group.state() == State.MEMBER).orElse(registered.contains(name));
+        return find(name).map(group -> group.state() == State.MEMBER).orElse(registrations.containsKey(name));
     }
 
     /** The members of a scope that have no registered replica, except those that the caller has left out. */
@@ -88,7 +149,7 @@ public record Roster(
 
     private Stream<RosterEntry> absent(Scope scope, State state) {
         return groups.values().stream()
-                .filter(group -> group.state() == state && !registered.contains(group.name()))
+                .filter(group -> group.state() == state && !registrations.containsKey(group.name()))
                 .filter(group -> scope.brokers().isEmpty()
                         && (scope.cluster() == null || scope.cluster().equals(group.cluster())));
     }
@@ -96,9 +157,17 @@ public record Roster(
     /** A failure for each {@link #missing} member, because a command that misses one has not succeeded. */
     public List<Outcome> failures(Scope scope) {
         return missing(scope).stream()
-                .map(DeadGroup::of)
-                .map(dead -> new Outcome(dead.name(), false, dead.name() + " " + dead.problem() + "; " + dead.remedy()))
+                .map(group -> {
+                    Verdict down = Verdict.down(
+                            "last at " + String.join(", ", group.replicas().values()));
+                    return new Outcome(
+                            group.name(), false, group.name() + " " + down.reason() + "; " + remedy(group.name()));
+                })
                 .toList();
+    }
+
+    static String remedy(String missing) {
+        return "start its brokers, or go on without it: 'pharos broker remove " + missing + "'";
     }
 
     /** Records that the retired groups of a scope miss a change that takes rights or data away. */

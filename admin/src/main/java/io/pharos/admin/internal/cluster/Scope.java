@@ -52,7 +52,8 @@ public record Scope(@Nullable String cluster, List<String> brokers) {
         return selected.iterator().next();
     }
 
-    static BrokerClient named(List<BrokerClient> all, String name) {
+    /** The broker with this name or master address. */
+    public static BrokerClient named(List<BrokerClient> all, String name) {
         return all.stream()
                 .filter(broker ->
                         name.equals(broker.name()) || name.equals(broker.ref().master()))

@@ -4,16 +4,18 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.BrokerRuntime;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Report;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.internal.migration.ApacheFence;
@@ -21,12 +23,15 @@ import io.pharos.protocol.namesrv.GetAllTopicList;
 import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.protocol.route.TopicList;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Checks name servers, brokers and consumer groups. Changes nothing. A check that cannot run is a finding too. */
 public final class Doctor {
@@ -36,27 +41,27 @@ public final class Doctor {
             Pattern.compile("(127\\.[\\d.]+|0\\.0\\.0\\.0|localhost|\\[?[0:]*:1]?):\\d+");
 
     private final AdminClient client;
-    private final Discovery discovery;
 
     public Doctor(AdminClient client) {
         this.client = client;
-        this.discovery = new Discovery(client);
     }
 
     public List<Finding> examine() {
+        return examine(ClusterSnapshot.read(client));
+    }
+
+    public List<Finding> examine(ClusterSnapshot cluster) {
+        Roster roster = cluster.roster();
         List<Finding> findings = new ArrayList<>();
-        Partial<Map<String, ClusterInfo>> views = discovery.views();
-        views.failures()
-                .forEach(failure -> findings.add(new Finding(
+        roster.unreachable()
+                .forEach(failure -> findings.add(Finding.of(
+                        failure,
                         Check.UNREACHABLE,
-                        failure.target(),
-                        failure.detail(),
                         "start the name server, or correct the address, TLS and credential options")));
-        if (views.value().isEmpty()) {
+        if (roster.views().isEmpty()) {
             return findings;
         }
-        Set<String> nameServers = views.value().keySet();
-        List<BrokerClient> brokers = discovery.brokersOf(views).value();
+        List<BrokerClient> brokers = roster.brokers();
         if (brokers.isEmpty()) {
             findings.add(new Finding(
                     Check.UNREACHABLE,
@@ -64,108 +69,94 @@ public final class Doctor {
                     "no broker is registered",
                     "start one with 'pharos broker -n ADDRESSES'"));
         }
-        Partial<List<FenceAdmin.Fence>> fences = new FenceAdmin(client).list(nameServers);
-        fences.value().forEach(fence -> findings.add(fenced(fence, brokers)));
+        cluster.fences().forEach(fence -> findings.add(fenced(fence, brokers)));
         Partial<Map<String, Set<String>>> contents = client.gather(
-                nameServers,
-                address -> contents(address, requireNonNull(views.value().get(address)), fences.value()));
+                roster.views().keySet(),
+                address -> contents(address, requireNonNull(roster.views().get(address)), cluster.fences()));
         findings.addAll(disagreements(contents.value()));
-        findings.addAll(FailingJobs.ofNameServers(client, nameServers));
-        findings.addAll(CertificateChecks.examine(client, nameServers, brokers));
+        findings.addAll(ServerChecks.examine(cluster));
         findings.addAll(OpenControllers.examine(client));
-        findings.addAll(QuotaChecks.examine(client, brokers));
-        Partial<Map<BrokerClient, List<Finding>>> examined =
-                client.gather(brokers, broker -> examineBroker(broker, views.value(), fences.value()));
-        examined.value().values().forEach(findings::addAll);
-        Partial<List<Finding>> access = AccessChecks.examine(
-                client,
-                examined.value().keySet().stream()
-                        .filter(broker -> broker.ref().master() != null)
+        Map<BrokerClient, Report> masters = new LinkedHashMap<>();
+        for (BrokerClient broker : brokers) {
+            BrokerGroup group = cluster.group(broker.name()).orElseThrow();
+            findings.addAll(examineGroup(cluster, group, broker.ref().master()));
+            group.replica(String.valueOf(broker.ref().master()))
+                    .map(Replica::report)
+                    .ifPresent(report -> masters.put(broker, report));
+        }
+        List<BrokerClient> responding = List.copyOf(masters.keySet());
+        findings.addAll(QuotaChecks.examine(client, responding));
+        Partial<Map<BrokerClient, List<Finding>>> examined = client.gather(
+                responding,
+                broker -> Stream.concat(
+                                StorageChecks.examine(
+                                        broker,
+                                        requireNonNull(masters.get(broker)).config())
+                                        .stream(),
+                                GroupChecks.examine(broker).stream())
                         .toList());
+        examined.value().values().forEach(findings::addAll);
+        Partial<List<Finding>> access = AccessChecks.examine(client, responding);
         findings.addAll(access.value());
-        Roster roster = Roster.read(client, views.value());
-        findings.addAll(ReplicationChecks.examine(roster, views.value()));
-        findings.addAll(MemberChecks.examine(client, roster, brokers));
-        examined.plus(fences.failures())
+        findings.addAll(ReplicationChecks.examine(cluster.groups(), cluster.controllers()));
+        findings.addAll(MirrorChecks.examine(client, cluster));
+        findings.addAll(MemberChecks.examine(client, roster, responding));
+        examined.plus(cluster.failures().stream()
+                        .filter(failure -> roster.views().containsKey(failure.target()))
+                        .toList())
                 .plus(contents.failures())
                 .plus(access.failures())
                 .failures()
-                .forEach(failure -> findings.add(new Finding(
-                        Check.NOT_CHECKED,
-                        failure.target(),
-                        failure.detail(),
-                        "fix the cause and run 'pharos doctor' again")));
-        return findings.stream().map(Doctor::explainDenial).distinct().toList();
+                .forEach(failure -> findings.add(Finding.notChecked(failure)));
+        return findings.stream().distinct().toList();
     }
 
-    /** A server that denies the caller is running, so the remedies for a dead one would do harm. */
-    private static Finding explainDenial(Finding finding) {
-        return !AdminException.isDenial(finding.problem())
-                ? finding
-                : new Finding(
-                        Check.NOT_CHECKED,
-                        finding.subject(),
-                        finding.problem(),
-                        "the server is running; give --credentials of a user with Get,List on *, and use a host of its allow lists");
-    }
-
-    private List<Finding> examineBroker(
-            BrokerClient broker, Map<String, ClusterInfo> views, List<FenceAdmin.Fence> fences) {
+    private static List<Finding> examineGroup(ClusterSnapshot cluster, BrokerGroup group, @Nullable String master) {
         List<Finding> findings = new ArrayList<>();
-        String master = broker.ref().master();
-        if (master != null && isLocal(master) && views.keySet().stream().noneMatch(Doctor::isLocal)) {
+        String name = group.name();
+        if (master != null
+                && isLocal(master)
+                && cluster.roster().views().keySet().stream().noneMatch(Doctor::isLocal)) {
             findings.add(new Finding(
                     Check.ADVERTISED_ADDRESS,
-                    broker.name(),
+                    name,
                     "advertises " + master + ", which other hosts cannot reach",
                     "set brokerIP1 to an address that clients can reach"));
         }
-        Partial<Map<String, List<Finding>>> slaves =
-                client.gather(broker.ref().slaves(), address -> storeOfReplica(client, broker.name(), address));
-        slaves.value().values().forEach(findings::addAll);
-        slaves.failures().forEach(failure -> findings.add(unreachable(broker, failure.detail())));
-        if (master == null) {
-            // ReplicationChecks reports it.
-            return findings;
-        }
-        try {
-            KeyValues config = broker.config();
-            BrokerRuntime runtime = broker.runtime();
-            findings.addAll(store(broker.name(), runtime, config));
-            findings.addAll(StorageChecks.examine(broker, config));
-            String remedy = new ApacheFence(config.values()).isSet()
-                    ? ReplicationChecks.finishMigration(broker.name())
-                    : undrain(broker.name());
-            stopWrite(broker, runtime, fences)
-                    .ifPresent(problem -> findings.add(new Finding(Check.STOP_WRITE, broker.name(), problem, remedy)));
-            findings.addAll(GroupChecks.examine(broker));
-        } catch (AdminException failure) {
-            if (failure.kind() != AdminException.Kind.UNREACHABLE) {
-                throw failure;
+        for (Replica replica : group.replicas()) {
+            Report report = replica.report();
+            if (report != null) {
+                String subject = replica.address().equals(master) ? name : name + " at " + replica.address();
+                findings.addAll(store(subject, report.runtime(), report.config()));
+            } else if (replica.state() == Replica.State.DENIED) {
+                findings.add(Finding.denied(name, String.valueOf(replica.problem())));
+            } else if (replica.state() == Replica.State.UNREACHABLE) {
+                findings.add(
+                        new Finding(
+                                Check.UNREACHABLE,
+                                name,
+                                String.valueOf(replica.problem()),
+                                "if the broker is running, set brokerIP1 to an address that clients can reach and open its port"));
             }
-            findings.add(unreachable(broker, failure.getMessage()));
+        }
+        Report report = group.master().map(Replica::report).orElse(null);
+        // A fence has a finding of its own.
+        boolean isFenced = cluster.fences().stream().anyMatch(fence -> fence.isOn(name, null));
+        if (report != null
+                && group.sends().status() == Verdict.Status.STOPPED
+                && !(isFenced && Permissions.canWrite(report.permission()))) {
+            String remedy = new ApacheFence(report.config().values()).isSet()
+                    ? ReplicationChecks.finishMigration(name)
+                    : undrain(name);
+            findings.add(new Finding(Check.STOP_WRITE, name, group.sends().reason(), remedy));
+        } else if (group.reads().status() == Verdict.Status.STOPPED) {
+            findings.add(new Finding(
+                    Check.STOP_WRITE,
+                    name,
+                    group.reads().reason(),
+                    "run 'pharos config set brokerPermission=6 --broker " + name + "'"));
         }
         return findings;
-    }
-
-    private Optional<String> stopWrite(BrokerClient broker, BrokerRuntime runtime, List<FenceAdmin.Fence> fences) {
-        int permission = broker.permission();
-        if (!Permissions.canWrite(permission)) {
-            return Optional.of("is read-only: brokerPermission=" + permission);
-        }
-        // A fence and a full disk also make the routes read-only. Each has a finding with its own remedy.
-        if (runtime.storeProblem() != null || fences.stream().anyMatch(fence -> fence.isOn(broker.name(), null))) {
-            return Optional.empty();
-        }
-        // On Apache RocketMQ's name server a stop-write shows only in the routes.
-        return discovery.nameServersStopping(broker).stream()
-                .findFirst()
-                .map(address -> "is not writable in the routes of " + address);
-    }
-
-    static List<Finding> storeOfReplica(AdminClient client, String group, String address) {
-        BrokerClient replica = new BrokerClient(client, new BrokerRef("", group, address, List.of()));
-        return store(group + " at " + address, replica.runtime(), replica.config());
     }
 
     /** Checks the local store of one broker process. */
@@ -187,7 +178,7 @@ public final class Doctor {
                     "corrupt messages that consumers have skipped since its start: " + runtime.corruptMessages(),
                     "see their positions in the broker's log, and check or replace the disk"));
         }
-        findings.addAll(FailingJobs.of(subject, runtime.failingJobs()));
+        findings.addAll(ServerChecks.failingJobs(subject, runtime.failingJobs()));
         return findings;
     }
 
@@ -253,14 +244,6 @@ public final class Doctor {
     private static String target(FenceAdmin.Fence fence) {
         return (requireNonNullElse(fence.broker(), "") + (fence.topic() == null ? "" : " --topic " + fence.topic()))
                 .strip();
-    }
-
-    private static Finding unreachable(BrokerClient broker, String cause) {
-        return new Finding(
-                Check.UNREACHABLE,
-                broker.name(),
-                cause,
-                "if the broker is running, set brokerIP1 to an address that clients can reach and open its port");
     }
 
     private static String undrain(String broker) {

@@ -1,5 +1,7 @@
 package io.pharos.admin.internal.doctor;
 
+import io.pharos.admin.internal.rpc.Outcome;
+
 /** A fault in the cluster. {@code subject} is the server, topic or group that has it. */
 public record Finding(Check check, String subject, String problem, String remedy) {
     /** The check that found it. */
@@ -25,5 +27,24 @@ public record Finding(Check check, String subject, String problem, String remedy
         DRIFT,
         DUPLICATE_BROKER,
         LEFT_TOPIC
+    }
+
+    static Finding of(Outcome failure, Check check, String remedy) {
+        return failure.isDenial()
+                ? denied(failure.target(), failure.detail())
+                : new Finding(check, failure.target(), failure.detail(), remedy);
+    }
+
+    static Finding notChecked(Outcome failure) {
+        return of(failure, Check.NOT_CHECKED, "fix the cause and run 'pharos doctor' again");
+    }
+
+    /** A server that denies the caller is running, so the remedies for a dead one would do harm. */
+    static Finding denied(String subject, String denial) {
+        return new Finding(
+                Check.NOT_CHECKED,
+                subject,
+                denial,
+                "the server is running; give --credentials of a user with Get,List on *, and use a host of its allow lists");
     }
 }

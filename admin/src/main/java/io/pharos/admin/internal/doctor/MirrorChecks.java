@@ -2,14 +2,18 @@ package io.pharos.admin.internal.doctor;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Report;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.MirrorSummary;
 import io.pharos.admin.internal.mirror.StandbyCheck;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +28,10 @@ final class MirrorChecks {
 
     private MirrorChecks() {}
 
-    static List<Finding> examine(AdminClient client, ReplicaGroups cluster) {
+    static List<Finding> examine(AdminClient client, ClusterSnapshot cluster) {
         List<Finding> findings = new ArrayList<>();
-        for (Mirror mirror : MirrorSearch.among(client, cluster)) {
-            findings.addAll(examine(MirrorSummary.of(mirror)));
+        for (Mirror mirror : MirrorSearch.among(cluster)) {
+            findings.addAll(examine(mirror));
             mirror.regions().stream().filter(region -> !mirror.isActive(region)).forEach(region -> {
                 findings.addAll(controllers(client, mirror, region));
                 findings.addAll(settings(client, mirror, region));
@@ -44,7 +48,10 @@ final class MirrorChecks {
                 .map(Map.Entry::getKey)
                 .toList();
         return client
-                .gather(standbys, address -> Doctor.storeOfReplica(client, mirror.name(), address))
+                .gather(standbys, address -> {
+                    Report report = Report.read(BrokerClient.at(client, mirror.name(), address), false);
+                    return Doctor.store(mirror.name() + " at " + address, report.runtime(), report.config());
+                })
                 .value()
                 .values()
                 .stream()
@@ -77,15 +84,19 @@ final class MirrorChecks {
                         .toList();
     }
 
-    static List<Finding> examine(MirrorSummary group) {
+    private static List<Finding> examine(Mirror mirror) {
+        MirrorSummary group = MirrorSummary.of(mirror);
         List<Finding> findings = new ArrayList<>();
         Optional.ofNullable(examineGroup(group)).ifPresent(findings::add);
         for (MirrorSummary.Replica replica : group.replicas()) {
             String subject = group.broker() + " at " + replica.address();
             String problem = replica.problem();
             boolean isStandby = !Objects.equals(replica.region(), group.activeRegion());
+            AdminException failure = mirror.failures().get(replica.address());
             // ReplicationChecks reports the slaves of the active region.
-            if (problem != null && (isStandby || replica.role() == Role.MASTER)) {
+            if (failure != null && failure.hasCode(ResponseCode.NO_PERMISSION)) {
+                findings.add(Finding.denied(subject, failure.getMessage()));
+            } else if (problem != null && (isStandby || replica.role() == Role.MASTER)) {
                 findings.add(new Finding(
                         Check.MIRROR,
                         subject,

@@ -22,11 +22,7 @@ final class OpenControllers {
                             .flatMap(config -> check(config).stream())
                             .toList();
         } catch (AdminException unreadable) {
-            return List.of(new Finding(
-                    Finding.Check.NOT_CHECKED,
-                    "the controllers' access rules",
-                    unreadable.getMessage(),
-                    "fix the cause and run 'pharos doctor' again"));
+            return List.of(Finding.notChecked(unreadable.on("the controllers' access rules")));
         }
     }
 

@@ -3,22 +3,18 @@ package io.pharos.admin.internal.doctor;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.LogSummary;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.doctor.Finding.Check;
-import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Finds faults in replicated groups and their controllers. */
 final class ReplicationChecks {
@@ -27,23 +23,13 @@ final class ReplicationChecks {
 
     private ReplicationChecks() {}
 
-    static List<Finding> examine(Roster roster, Map<String, ClusterInfo> views) {
-        AdminClient client = roster.client();
-        ReplicaGroups cluster = ReplicaGroups.read(roster, views.values(), Set.of());
+    static List<Finding> examine(List<BrokerGroup> groups, List<ControllerAdmin.Voter> controllers) {
         List<Finding> findings = new ArrayList<>();
-        DeadGroup.find(roster, cluster.groupsWithUnregistered(client, views.values()))
-                .forEach(dead ->
-                        findings.add(new Finding(Check.GROUP_DOWN, dead.name(), dead.problem(), dead.remedy())));
-        findings.addAll(examine(cluster));
-        findings.addAll(MirrorChecks.examine(client, cluster));
-        return findings;
-    }
-
-    static List<Finding> examine(ReplicaGroups cluster) {
-        List<Finding> findings = new ArrayList<>();
-        for (ControllerAdmin.Voter voter : cluster.controllers()) {
+        for (ControllerAdmin.Voter voter : controllers) {
             String problem = voter.problem();
-            if (problem != null) {
+            if (voter.deniesCaller()) {
+                findings.add(Finding.denied(voter.address(), String.valueOf(problem)));
+            } else if (problem != null) {
                 findings.add(new Finding(
                         Check.CONTROLLER,
                         voter.address(),
@@ -53,19 +39,23 @@ final class ReplicationChecks {
                                 : "see this name server's log; all need the same controllerDLegerPeers"));
             }
         }
-        for (ReplicaGroups.Group group : cluster.groups()) {
-            if (!group.hasRegisteredReplica()) {
+        for (BrokerGroup group : groups) {
+            Verdict sends = group.sends();
+            if (sends.status() == Verdict.Status.GROUP_DOWN) {
+                findings.add(new Finding(Check.GROUP_DOWN, group.name(), sends.reason(), group.remedyWhenDown()));
+            }
+            if (!group.hasRegisteredReplica() || !group.isReplicated()) {
                 continue;
             }
-            Optional<Finding> noLeader = leader(group, cluster.controllers());
+            Optional<Finding> noLeader = leader(group, controllers);
             noLeader.ifPresent(findings::add);
             findings.addAll(missingMembers(group));
-            if (group.hasMaster()) {
-                syncStateSet(group).ifPresent(findings::add);
-            } else {
+            if (sends.status() == Verdict.Status.NO_MASTER) {
                 findings.add(noMaster(group, noLeader.isEmpty()));
+            } else {
+                syncStateSet(group).ifPresent(findings::add);
             }
-            for (ReplicaGroups.Replica replica : group.replicas()) {
+            for (Replica replica : group.replicas()) {
                 tooOld(group, replica).ifPresent(findings::add);
                 replica(group, replica).ifPresent(findings::add);
                 log(group, replica).ifPresent(findings::add);
@@ -74,7 +64,7 @@ final class ReplicationChecks {
         return findings;
     }
 
-    private static Optional<Finding> leader(ReplicaGroups.Group group, List<ControllerAdmin.Voter> voters) {
+    private static Optional<Finding> leader(BrokerGroup group, List<ControllerAdmin.Voter> voters) {
         // A follower knows a leader, which controllerAddr need not list.
         boolean hasLeader = voters.stream()
                 .filter(voter -> group.controllers().contains(voter.address()))
@@ -94,11 +84,10 @@ final class ReplicationChecks {
         return "a migration is unfinished; run 'pharos migrate " + broker + "' again, or with --abort";
     }
 
-    /** Without a controller leader, only the sync state set shows a replica that is down. */
-    private static List<Finding> missingMembers(ReplicaGroups.Group group) {
+    /** Without a controller leader and a roster, only the sync state set shows a replica that is down. */
+    private static List<Finding> missingMembers(BrokerGroup group) {
         List<Long> members = group.syncStateSet();
-        List<Long> listed =
-                group.replicas().stream().map(ReplicaGroups.Replica::id).toList();
+        List<Long> listed = group.replicas().stream().map(Replica::id).toList();
         // A master that does not respond is listed as 0, so its id is unknown.
         if (members == null || listed.contains(0L)) {
             return List.of();
@@ -113,7 +102,7 @@ final class ReplicationChecks {
                 .toList();
     }
 
-    private static Finding noMaster(ReplicaGroups.Group group, boolean hasLeader) {
+    private static Finding noMaster(BrokerGroup group, boolean hasLeader) {
         String fixedRoles = group.replicas().stream().anyMatch(replica -> replica.id() == ApacheFence.RETIRED_ID)
                 ? "if the Pharos master is down, start it; otherwise " + finishMigration(group.name())
                 : "start the master, or restart a slave with brokerId=0 and a master's brokerRole";
@@ -133,32 +122,41 @@ final class ReplicationChecks {
                 group.controllers().isEmpty() ? fixedRoles : controlled);
     }
 
-    private static Optional<Finding> syncStateSet(ReplicaGroups.Group group) {
+    private static Optional<Finding> syncStateSet(BrokerGroup group) {
         Long minimum = group.minInSyncReplicas();
         long live = group.runningInSync();
-        if (minimum == null || live > minimum) {
+        boolean isRejecting = group.sends().status() == Verdict.Status.TOO_FEW_REPLICAS;
+        if (minimum == null || (live > minimum && !isRejecting)) {
             return Optional.empty();
         }
         return Optional.of(new Finding(
                 Check.SYNC_STATE_SET,
                 group.name(),
                 "running replicas in sync: " + live + ", minInSyncReplicas: " + minimum + "; "
-                        + (live < minimum ? "sends are rejected" : "sends stop if one more fails"),
+                        + (live < minimum
+                                ? "sends are rejected"
+                                : isRejecting ? "it " + group.sends().reason() : "sends stop if one more fails"),
                 "start the missing replicas, or add one with an empty store"));
     }
 
-    private static Optional<Finding> replica(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+    private static Optional<Finding> replica(BrokerGroup group, Replica replica) {
         String subject = subject(group, replica);
         String problem = replica.problem();
         Long lag = replica.lagBytes();
-        if (problem != null && (group.hasMaster() || !replica.up())) {
-            return Optional.of(new Finding(
-                    Check.REPLICATION,
-                    subject,
-                    problem,
-                    replica.up()
-                            ? "see this broker's log, and check that the replicas can reach each other"
-                            : "start it; if it is gone for good, remove it with '" + removal(group, replica) + "'"));
+        // The finding of a group without a master has the remedy for a fixed master.
+        boolean isLostMaster = replica.id() == 0 && replica.state() == Replica.State.DOWN;
+        if (problem != null
+                && !isLostMaster
+                && replica.state() != Replica.State.DENIED
+                && (group.hasMaster() || !replica.up())) {
+            String remedy = switch (replica.state()) {
+                case UP, DENIED -> "see this broker's log, and check that the replicas can reach each other";
+                case UNREGISTERED ->
+                    "see this broker's log; it needs the same servers' secret as the others, and must reach the name servers";
+                case UNREACHABLE, DOWN ->
+                    "start it; if it is gone for good, remove it with '" + removal(group, replica) + "'";
+            };
+            return Optional.of(new Finding(Check.REPLICATION, subject, problem, remedy));
         }
         return lag == null || lag <= MAX_LAG_BYTES
                 ? Optional.empty()
@@ -169,13 +167,13 @@ final class ReplicationChecks {
                         "if the lag in 'pharos cluster' does not shrink, check the slave's log, disk and network"));
     }
 
-    private static String removal(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+    private static String removal(BrokerGroup group, Replica replica) {
         return group.controllers().isEmpty()
                 ? "pharos broker remove " + group.name() + (replica.id() == 0 ? "" : " --slave " + replica.id())
                 : "pharos replica remove " + group.name() + " " + replica.id();
     }
 
-    private static Optional<Finding> tooOld(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+    private static Optional<Finding> tooOld(BrokerGroup group, Replica replica) {
         Build build = replica.build();
         if (build == null) {
             return Optional.empty();
@@ -198,11 +196,11 @@ final class ReplicationChecks {
                 "upgrade this replica"));
     }
 
-    private static String subject(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+    private static String subject(BrokerGroup group, Replica replica) {
         return group.name() + "/" + replica.id() + " at " + replica.address();
     }
 
-    private static Optional<Finding> log(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+    private static Optional<Finding> log(BrokerGroup group, Replica replica) {
         LogSummary log = replica.log();
         if (log == null) {
             return Optional.empty();

@@ -52,6 +52,9 @@ public final class ResultJson {
     public static Map<String, Object> components(Record value) {
         Map<String, Object> components = new LinkedHashMap<>();
         for (RecordComponent component : value.getClass().getRecordComponents()) {
+            if (component.isAnnotationPresent(NotInJson.class)) {
+                continue;
+            }
             try {
                 component.getAccessor().setAccessible(true);
                 components.put(component.getName(), component.getAccessor().invoke(value));

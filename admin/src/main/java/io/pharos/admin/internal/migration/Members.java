@@ -2,13 +2,12 @@ package io.pharos.admin.internal.migration;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.internal.migration.ApacheFence;
-import io.pharos.protocol.route.BrokerData;
-import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +38,10 @@ record Members(
 
     /** Throws if no name server lists the group. */
     static Members find(AdminClient client, String nameOrAddress) {
-        BrokerRef group = new Discovery(client).broker(nameOrAddress).ref();
-        Partial<Map<String, Map<Long, String>>> views = views(client, group.name());
+        Roster roster = Roster.read(client);
+        BrokerRef group = Scope.named(roster.brokers(), nameOrAddress).ref();
+        Partial<Map<String, Map<Long, String>>> views =
+                new Partial<>(roster.addressesOf(group.name()), roster.unreachable());
         SortedSet<String> addresses = new TreeSet<>();
         views.value().values().forEach(view -> addresses.addAll(view.values()));
         Partial<Map<String, Kind>> kinds = client.gather(addresses, address -> kind(member(client, group, address)));
@@ -55,20 +56,6 @@ record Members(
                 byKind.getOrDefault(Kind.PHAROS, List.of()),
                 views.value(),
                 views.plus(kinds.failures()).failures());
-    }
-
-    /** The group's addresses on each name server that lists it. */
-    static Partial<Map<String, Map<Long, String>>> views(AdminClient client, String name) {
-        return new Discovery(client).views().map(all -> {
-            Map<String, Map<Long, String>> views = new TreeMap<>();
-            for (Map.Entry<String, ClusterInfo> view : all.entrySet()) {
-                BrokerData group = view.getValue().brokers().get(name);
-                if (group != null) {
-                    views.put(view.getKey(), group.addresses());
-                }
-            }
-            return views;
-        });
     }
 
     private static BrokerClient member(AdminClient client, BrokerRef group, String address) {

@@ -4,6 +4,7 @@ import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
@@ -218,7 +219,7 @@ public final class Migration {
         List<String> behind = Polling.until(
                 client.clock(),
                 STEP_TIMEOUT,
-                () -> Members.views(client, members.name()).value().entrySet().stream()
+                () -> Roster.read(client).addressesOf(members.name()).entrySet().stream()
                         .filter(view -> !pharos.address().equals(view.getValue().get(0L)))
                         .map(Map.Entry::getKey)
                         .toList(),

@@ -1,7 +1,9 @@
 package io.pharos.admin.internal.mirror;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -63,9 +65,10 @@ public final class MirrorSearch {
     }
 
     /** The mirrored ones among the groups of a cluster. Asks nothing if none of them has a controller. */
-    public static List<Mirror> among(AdminClient client, ReplicaGroups cluster) {
+    public static List<Mirror> among(ClusterSnapshot cluster) {
+        AdminClient client = cluster.roster().client();
         MirrorSearch search = new MirrorSearch(client);
-        List<ReplicaGroups.Group> controlled = cluster.groups().stream()
+        List<BrokerGroup> controlled = cluster.groups().stream()
                 .filter(group -> !group.controllers().isEmpty())
                 .toList();
         client.map(
@@ -74,7 +77,7 @@ public final class MirrorSearch {
                         group.name(),
                         group.replicas().stream()
                                 .filter(replica -> replica.up() || !group.hasRegisteredReplica())
-                                .map(ReplicaGroups.Replica::address)
+                                .map(Replica::address)
                                 .toList()));
         return search.result();
     }

@@ -1,21 +1,16 @@
 package io.pharos.admin.internal.restart;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.DeadGroup;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.KeyValues;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
-import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.MirrorSummary;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,37 +22,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The servers of a cluster at one moment.
+ * A {@link ClusterSnapshot} as a list of servers that can be stopped.
  *
  * @param nameServers today's, even if the caller was given fewer or outdated ones
  * @param views of the name servers that responded
- * @param singles the brokers without replicas
  * @param mirrors the groups that have a second region
  */
 record ClusterView(
         List<String> nameServers,
         Map<String, ClusterInfo> views,
-        ReplicaGroups replication,
-        List<BrokerClient> singles,
+        List<BrokerGroup> groups,
+        List<ControllerAdmin.Voter> controllers,
         List<MirrorSummary> mirrors) {
     static ClusterView read(AdminClient client) {
-        Discovery discovery = new Discovery(client);
-        Partial<Map<String, ClusterInfo>> views = discovery.views();
-        List<String> nameServers =
-                allNameServers(client, views.value(), discovery.brokersOf(views).value());
-        if (!nameServers.equals(client.nameServers())) {
-            views = client.gather(
-                    nameServers, address -> client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode));
-        }
-        ReplicaGroups replication = ReplicaGroups.read(client, views.value().values(), Set.of());
-        List<BrokerClient> singles = discovery.brokersOf(views).value().stream()
-                .filter(broker -> replication.groups().stream()
-                        .noneMatch(group -> group.name().equals(broker.name())))
-                .toList();
-        List<MirrorSummary> mirrors = MirrorSearch.among(client, replication).stream()
-                .map(MirrorSummary::of)
-                .toList();
-        return new ClusterView(nameServers, views.value(), replication, singles, mirrors);
+        Roster roster = Roster.read(client);
+        List<String> nameServers = allNameServers(client, roster.views(), roster.brokers());
+        ClusterSnapshot cluster = ClusterSnapshot.read(
+                nameServers.equals(client.nameServers())
+                        ? roster
+                        : Roster.read(client, nameServers).requireResponse(),
+                false);
+        List<MirrorSummary> mirrors =
+                MirrorSearch.among(cluster).stream().map(MirrorSummary::of).toList();
+        return new ClusterView(nameServers, cluster.roster().views(), cluster.groups(), cluster.controllers(), mirrors);
+    }
+
+    List<BrokerGroup> replicated() {
+        return groups.stream().filter(BrokerGroup::isReplicated).toList();
     }
 
     /** A group's replicas outside its active region, with those that are down. They are in no route. */
@@ -86,7 +77,9 @@ record ClusterView(
         for (String address : processes) {
             try {
                 return choose(
-                        client.nameServers(), views, process(client, address).config());
+                        client.nameServers(),
+                        views,
+                        BrokerClient.at(client, address).config());
             } catch (AdminException failure) {
                 if (failure.kind() != AdminException.Kind.UNREACHABLE) {
                     throw failure;
@@ -116,48 +109,20 @@ record ClusterView(
                 : given;
     }
 
-    static BrokerClient process(AdminClient client, String address) {
-        return new BrokerClient(client, new BrokerRef("", address, address, List.of()));
+    /** A group that is replicated. */
+    Optional<BrokerGroup> group(String name) {
+        return replicated().stream().filter(group -> group.name().equals(name)).findFirst();
     }
 
-    /** Whether a replica runs, follows its master and has all confirmed messages. */
-    static boolean isHealthy(Replica replica) {
-        return replica.up() && replica.problem() == null && !Boolean.FALSE.equals(replica.inSync());
-    }
-
-    /** Whether a slave could accept sends as the master. */
-    static boolean canTakeOver(Replica replica) {
-        return replica.role() == Topology.Role.SLAVE && isHealthy(replica) && replica.storeProblem() == null;
-    }
-
-    static Optional<Replica> master(Group group) {
-        return group.replicas().stream()
-                .filter(replica -> replica.role() == Topology.Role.MASTER)
-                .findFirst();
-    }
-
-    /** The newest replica at an address. */
-    static Optional<Replica> replica(Group group, String address) {
-        return group.replicas().stream()
-                .filter(replica -> replica.address().equals(address))
-                .reduce((older, newer) -> newer);
-    }
-
-    Optional<Group> group(String name) {
-        return replication.groups().stream()
-                .filter(group -> group.name().equals(name))
-                .findFirst();
-    }
-
-    /** Name servers, slaves and standbys, masters and brokers without replicas, in this order. Leaves out {@link DeadGroup}s. */
+    /** Name servers, slaves and standbys, masters and brokers without replicas, in this order. Leaves out groups that are down. */
     List<Server> servers() {
         List<Server> servers = new ArrayList<>();
         nameServers.forEach(address -> servers.add(new Server(Server.Role.NAMESERVER, "", address)));
-        for (Group group : replication.groups()) {
+        for (BrokerGroup group : groups) {
             for (Replica replica : group.replicas()) {
                 if (group.hasRegisteredReplica()
-                        && replica(group, replica.address()).orElseThrow().equals(replica)) {
-                    Server.Role role = replica.role() == Topology.Role.MASTER ? Server.Role.MASTER : Server.Role.SLAVE;
+                        && group.replica(replica.address()).orElseThrow().equals(replica)) {
+                    Server.Role role = replica.role() == Replica.Role.MASTER ? Server.Role.MASTER : Server.Role.SLAVE;
                     servers.add(new Server(
                             group.replicas().size() == 1 && role == Server.Role.MASTER ? Server.Role.BROKER : role,
                             group.name(),
@@ -169,8 +134,6 @@ record ClusterView(
             standbys(mirror.broker())
                     .forEach(standby -> servers.add(new Server(Server.Role.SLAVE, mirror.broker(), standby.address())));
         }
-        singles.forEach(broker -> servers.add(
-                new Server(Server.Role.BROKER, broker.name(), broker.ref().address())));
         servers.sort(Comparator.comparing(Server::role));
         return servers;
     }

@@ -1,10 +1,12 @@
 package io.pharos.admin.internal.restart;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin.Voter;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.frame.ResponseCode;
@@ -30,7 +32,7 @@ public final class ControllerChanges {
         this.waiter = waiter;
         admin = new ControllerAdmin(client);
         ClusterView cluster = ClusterView.read(client);
-        cluster.replication().controllers().forEach(voter -> known.add(voter.address()));
+        cluster.controllers().forEach(voter -> known.add(voter.address()));
         cluster.views()
                 .keySet()
                 .forEach(address -> ClusterView.controllerOf(client, address).ifPresent(known::add));
@@ -120,12 +122,11 @@ public final class ControllerChanges {
     private void awaitBrokers() throws InterruptedException {
         waiter.until(() -> {
             List<String> members = members().values().stream().sorted().toList();
-            for (ReplicaGroups.Group group :
-                    ClusterView.read(client).replication().groups()) {
-                for (ReplicaGroups.Replica replica : group.replicas()) {
+            for (BrokerGroup group : ClusterView.read(client).replicated()) {
+                for (Replica replica : group.replicas()) {
                     if (replica.up()
                             && !group.controllers().isEmpty()
-                            && !controllersOf(replica.address()).equals(members)) {
+                            && !requireNonNull(replica.report()).controllers().equals(members)) {
                         return Build.UNREPORTED.equals(replica.build())
                                 ? Refusal.always("the controllers have changed, but broker " + replica.address()
                                         + " is too old to learn that; upgrade it")
@@ -136,13 +137,5 @@ public final class ControllerChanges {
             }
             return Optional.empty();
         });
-    }
-
-    private List<String> controllersOf(String broker) {
-        return ControllerAdmin.addresses(ClusterView.process(client, broker)
-                .runtime()
-                .stats()
-                .values()
-                .getOrDefault("pharosControllerAddr", ""));
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.admin.internal.restart;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.rpc.AdminClient;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Moves master roles, always to the machine that has the fewest. */
 record Masters(AdminClient client, Waiter waiter) {
     /** An election. */
-    record Move(Group group, Replica to) {}
+    record Move(BrokerGroup group, Replica to) {}
 
     /** Makes sure that another replica is the master of a group under a controller. */
     void moveAway(Server server) throws InterruptedException {
@@ -22,19 +22,18 @@ record Masters(AdminClient client, Waiter waiter) {
         AtomicBoolean requested = new AtomicBoolean();
         waiter.until(() -> {
             ClusterView cluster = ClusterView.read(client);
-            Group group = cluster.group(server.group()).orElse(null);
+            BrokerGroup group = cluster.group(server.group()).orElse(null);
             if (group == null || group.controllers().isEmpty()) {
                 return Optional.empty();
             }
-            Replica master = ClusterView.master(group).orElse(null);
+            Replica master = group.master().orElse(null);
             if (master != null && !master.address().equals(server.address())) {
                 if (requested.get()) {
                     report(new Move(group, master));
                 }
                 return Optional.empty();
             }
-            Optional<Replica> to =
-                    successor(group, mastersByHost(cluster.replication().groups()));
+            Optional<Replica> to = successor(group, mastersByHost(cluster.replicated()));
             if (master != null && to.isPresent()) {
                 requested.set(true);
                 elect(new Move(group, to.get()));
@@ -50,26 +49,24 @@ record Masters(AdminClient client, Waiter waiter) {
     /** Moves masters until no move makes their numbers per machine more even. */
     void spread() throws InterruptedException {
         waiter.until(() -> {
-            Optional<Move> move =
-                    nextMove(ClusterView.read(client).replication().groups());
+            Optional<Move> move = nextMove(ClusterView.read(client).replicated());
             move.ifPresent(this::elect);
             return move.flatMap(done -> Refusal.forNow("the masters are being spread over the machines"));
         });
     }
 
-    static Optional<Move> nextMove(List<Group> groups) {
+    static Optional<Move> nextMove(List<BrokerGroup> groups) {
         Map<String, Long> masters = mastersByHost(groups);
         return groups.stream()
                 .filter(group -> !group.controllers().isEmpty() && group.hasMaster())
                 .flatMap(group -> successor(group, masters).map(to -> new Move(group, to)).stream())
-                .filter(move ->
-                        count(masters, ClusterView.master(move.group()).orElseThrow()) > count(masters, move.to()) + 1)
+                .filter(move -> count(masters, move.group().master().orElseThrow()) > count(masters, move.to()) + 1)
                 .findFirst();
     }
 
-    private static Optional<Replica> successor(Group group, Map<String, Long> masters) {
+    private static Optional<Replica> successor(BrokerGroup group, Map<String, Long> masters) {
         return group.replicas().stream()
-                .filter(ClusterView::canTakeOver)
+                .filter(Replica::canTakeOver)
                 .min(Comparator.comparingLong(replica -> count(masters, replica)));
     }
 
@@ -77,9 +74,9 @@ record Masters(AdminClient client, Waiter waiter) {
         return masters.getOrDefault(Addresses.host(replica.address()), 0L);
     }
 
-    private static Map<String, Long> mastersByHost(List<Group> groups) {
+    private static Map<String, Long> mastersByHost(List<BrokerGroup> groups) {
         return groups.stream()
-                .flatMap(group -> ClusterView.master(group).stream())
+                .flatMap(group -> group.master().stream())
                 .collect(Collectors.groupingBy(master -> Addresses.host(master.address()), Collectors.counting()));
     }
 

@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.restart;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
@@ -133,7 +134,7 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
     private List<String> registered(ClusterView cluster) {
         List<String> all = new ArrayList<>();
         for (String broker : running(cluster)) {
-            KeyValues config = ClusterView.process(client, broker).config();
+            KeyValues config = BrokerClient.at(client, broker).config();
             if (config.isTrue("fetchNameSrvAddrByDnsLookup")) {
                 throw AdminException.rejected(
                         "broker " + broker + " finds its name servers in DNS; change the DNS record instead");
@@ -164,7 +165,7 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
         List<String> running =
                 Stream.concat(running(cluster).stream(), standbys).distinct().toList();
         String list = String.join(";", nameServers);
-        running.forEach(broker -> ClusterView.process(client, broker).updateConfig(Map.of(BROKER_KEY, list)));
+        running.forEach(broker -> BrokerClient.at(client, broker).updateConfig(Map.of(BROKER_KEY, list)));
         cluster.servers().stream()
                 .filter(server -> server.role() != Server.Role.NAMESERVER && !running.contains(server.address()))
                 .forEach(server -> waiter.report(

@@ -2,8 +2,8 @@ package io.pharos.admin.internal.restart;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
 import io.pharos.admin.internal.mirror.MirrorSummary;
 import io.pharos.admin.internal.rpc.AdminClient;
 import java.util.List;
@@ -24,10 +24,10 @@ record Readiness(AdminClient client, ClusterView cluster) {
         if (standby.isPresent()) {
             return standby.map(MirrorSummary.Replica::problem).map(problem -> "does not follow the master: " + problem);
         }
-        Group group = cluster.group(server.group()).orElse(null);
+        BrokerGroup group = cluster.group(server.group()).orElse(null);
         Optional<String> unhealthy = Optional.ofNullable(group)
-                .flatMap(known -> ClusterView.replica(known, server.address()))
-                .filter(replica -> !ClusterView.isHealthy(replica))
+                .flatMap(known -> known.replica(server.address()))
+                .filter(replica -> !replica.isHealthy())
                 .map(replica -> "is not in sync: " + requireNonNullElse(replica.problem(), "it is catching up"));
         return unhealthy.or(() -> cluster.views().keySet().stream()
                 .filter(nameServer -> !cluster.brokersAt(nameServer).contains(server.address()))

@@ -1,8 +1,8 @@
 package io.pharos.admin.internal.restart;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import java.util.Optional;
@@ -82,10 +82,10 @@ public record ReplicaChanges(AdminClient client, Waiter waiter, String group) {
     }
 
     private Optional<Replica> find(ClusterView cluster, String address) {
-        Group known = cluster.group(group).orElse(null);
+        BrokerGroup known = cluster.group(group).orElse(null);
         return known == null
                 ? Optional.empty()
                 : Addresses.find(known.replicas().stream().map(Replica::address).toList(), address)
-                        .flatMap(found -> ClusterView.replica(known, found));
+                        .flatMap(found -> known.replica(found));
     }
 }

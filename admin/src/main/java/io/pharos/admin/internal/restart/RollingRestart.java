@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.restart;
 
-import io.pharos.admin.internal.cluster.DeadGroup;
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.Roster;
@@ -134,13 +135,14 @@ public final class RollingRestart {
         StopRules rules = new StopRules(client, cluster);
         List<String> problems = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        for (DeadGroup dead : DeadGroup.find(
-                Roster.read(client, cluster.views()),
-                cluster.replication()
-                        .groupsWithUnregistered(client, cluster.views().values()))) {
-            if (status.steps().stream().noneMatch(step -> step.server().group().equals(dead.name()))) {
-                (dead.controlled() && !dead.retired() ? problems : warnings)
-                        .add(dead.name() + " would not be restarted: it " + dead.problem() + "; " + dead.remedy());
+        ClusterSnapshot all = ClusterSnapshot.read(Roster.read(client, cluster.nameServers()), true);
+        for (BrokerGroup group : all.groups()) {
+            if (!group.hasRegisteredReplica()
+                    && status.steps().stream()
+                            .noneMatch(step -> step.server().group().equals(group.name()))) {
+                (group.controllers().isEmpty() || all.roster().isRetired(group.name()) ? warnings : problems)
+                        .add(group.name() + " would not be restarted: it "
+                                + group.sends().reason() + "; " + group.remedyWhenDown());
             }
         }
         for (Step step : status.steps().stream().filter(each -> !each.done()).toList()) {

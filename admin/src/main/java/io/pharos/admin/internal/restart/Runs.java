@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.restart;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.extension.ListFences;
@@ -19,8 +20,7 @@ final class Runs {
     static String of(AdminClient client, Server.Role role, String address) {
         try {
             if (role != Server.Role.NAMESERVER) {
-                return Long.toString(
-                        ClusterView.process(client, address).runtime().bootMillis());
+                return Long.toString(BrokerClient.at(client, address).runtime().bootMillis());
             }
             String run = client.call(address, new ListFences(), ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
                     .ext()

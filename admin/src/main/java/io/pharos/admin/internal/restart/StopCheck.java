@@ -97,13 +97,12 @@ public final class StopCheck {
     }
 
     private Optional<Refusal> check(ClusterView cluster, Server server, boolean force) {
-        if (cluster.replication().controllers().size() > cluster.nameServers().size()
+        if (cluster.controllers().size() > cluster.nameServers().size()
                 && cluster.views().keySet().stream()
                         .anyMatch(address ->
                                 ClusterView.controllerOf(client, address).isPresent())) {
-            return Refusal.forNow(
-                    "there are " + cluster.replication().controllers().size() + " controllers, but only "
-                            + cluster.nameServers().size() + " known name servers; give all name servers with -n");
+            return Refusal.forNow("there are " + cluster.controllers().size() + " controllers, but only "
+                    + cluster.nameServers().size() + " known name servers; give all name servers with -n");
         }
         return new StopRules(client, cluster).check(server).filter(refusal -> !(force && refusal.permanent()));
     }

@@ -3,12 +3,12 @@ package io.pharos.admin.internal.restart;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin.Voter;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.mirror.MirrorSummary;
 import io.pharos.admin.internal.rpc.AdminClient;
 import java.time.Duration;
@@ -33,7 +33,7 @@ record StopRules(AdminClient client, ClusterView cluster) {
         if (cluster.standby(server).isPresent()) {
             return standby(server);
         }
-        Group group = cluster.group(server.group()).orElse(null);
+        BrokerGroup group = cluster.group(server.group()).orElse(null);
         if (group == null || needsWritesStopped(server)) {
             return writes(server);
         }
@@ -62,9 +62,9 @@ record StopRules(AdminClient client, ClusterView cluster) {
             return Refusal.forNow("it is the only standby of " + server.group() + " that follows the master");
         }
         return cluster.group(server.group())
-                .flatMap(ClusterView::master)
+                .flatMap(BrokerGroup::master)
                 .map(master ->
-                        ClusterView.process(client, master.address()).config().number(MAX_LAG_KEY))
+                        BrokerClient.at(client, master.address()).config().number(MAX_LAG_KEY))
                 .filter(seconds -> seconds > 0)
                 .flatMap(seconds -> Refusal.always("it is the only standby of " + server.group()
                         + ", so sends would fail after " + MAX_LAG_KEY + "=" + seconds
@@ -116,9 +116,9 @@ record StopRules(AdminClient client, ClusterView cluster) {
                 : Optional.empty();
     }
 
-    private Optional<Refusal> replica(Group group, String address) {
+    private Optional<Refusal> replica(BrokerGroup group, String address) {
         if (!group.controllers().isEmpty()
-                && cluster.replication().controllers().stream()
+                && cluster.controllers().stream()
                         .noneMatch(voter -> voter.role() == ControllerAdmin.Role.LEADER
                                 && group.controllers().contains(voter.address()))) {
             return Refusal.forNow("the controllers have no leader, so " + group.name() + " could not go on without it");
@@ -130,9 +130,8 @@ record StopRules(AdminClient client, ClusterView cluster) {
         List<Replica> others = group.replicas().stream()
                 .filter(replica -> !replica.address().equals(address))
                 .toList();
-        List<Replica> faulty = others.stream()
-                .filter(replica -> !ClusterView.isHealthy(replica))
-                .toList();
+        List<Replica> faulty =
+                others.stream().filter(replica -> !replica.isHealthy()).toList();
         int remaining = others.size() - faulty.size();
         if (remaining >= needed) {
             return successor(group, address);
@@ -148,11 +147,11 @@ record StopRules(AdminClient client, ClusterView cluster) {
     }
 
     /** A slave with a full disk stays in sync, but is not elected. A master that rejects sends itself needs no successor. */
-    private static Optional<Refusal> successor(Group group, String address) {
-        Replica master = ClusterView.master(group).orElseThrow();
+    private static Optional<Refusal> successor(BrokerGroup group, String address) {
+        Replica master = group.master().orElseThrow();
         if (!master.address().equals(address)
                 || master.storeProblem() != null
-                || group.replicas().stream().anyMatch(ClusterView::canTakeOver)) {
+                || group.replicas().stream().anyMatch(Replica::canTakeOver)) {
             return Optional.empty();
         }
         return Refusal.forNow("no slave of " + group.name() + " can become the master: "
@@ -164,7 +163,7 @@ record StopRules(AdminClient client, ClusterView cluster) {
 
     /** Producers are gone when the broker rejects them, or when its routes have been read-only for one route refresh. */
     private Optional<Refusal> writes(Server server) {
-        BrokerClient broker = ClusterView.process(client, server.address());
+        BrokerClient broker = BrokerClient.at(client, server.address());
         if (broker.runtime().rejectsProducers()) {
             return Optional.empty();
         }

@@ -187,12 +187,12 @@ public final class AdminClient implements AutoCloseable {
         return outcomes;
     }
 
-    private static <K, T> Partial<Optional<T>> attempt(K server, Function<K, T> query) {
+    /** Queries one server, and records a failure as {@link #gather} does. */
+    public static <K, T> Partial<Optional<T>> attempt(K server, Function<K, T> query) {
         try {
             return new Partial<>(Optional.of(query.apply(server)), List.of());
         } catch (AdminException failure) {
-            return new Partial<>(
-                    Optional.empty(), List.of(new Outcome(server.toString(), false, failure.getMessage())));
+            return new Partial<>(Optional.empty(), List.of(failure.on(server.toString())));
         }
     }
 

@@ -4,15 +4,14 @@ import io.pharos.base.internal.NearestName;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import java.util.Collection;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** An operation failed. The message gives the cause and may contain remote text, so escape it before display. */
 public final class AdminException extends RuntimeException {
     private static final long serialVersionUID = 1;
-    private static final int NO_CODE = -1;
-    private static final Pattern DENIAL =
-            Pattern.compile("\\S+ refused [A-Z0-9_]+ with code " + ResponseCode.NO_PERMISSION + ": ");
+    static final int NO_CODE = -1;
+
+    /** In place of a response code: the name is in use, with other settings. */
+    public static final int NAME_IN_USE = -2;
 
     /** Why an operation failed. */
     public enum Kind {
@@ -61,9 +60,13 @@ public final class AdminException extends RuntimeException {
         return new AdminException(Kind.UNREACHABLE, "interrupted");
     }
 
-    /** Whether a message, such as the detail of an {@link Outcome}, says that a running server has denied the caller. */
-    public static boolean isDenial(@Nullable String message) {
-        return message != null && DENIAL.matcher(message).lookingAt();
+    public static AdminException nameInUse(String message) {
+        return new AdminException(Kind.REJECTED, NAME_IN_USE, message);
+    }
+
+    /** This failure as the outcome on a server. */
+    public Outcome on(String target) {
+        return new Outcome(target, false, getMessage(), responseCode);
     }
 
     public Kind kind() {

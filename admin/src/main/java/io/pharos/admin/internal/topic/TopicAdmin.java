@@ -138,12 +138,12 @@ public final class TopicAdmin {
             }
             TopicConfig changed = settings.applyTo(existing);
             if (TopicType.isBatched(existing) != TopicType.isBatched(changed)) {
-                throw AdminException.rejected(
+                throw AdminException.nameInUse(
                         "already exists as " + (TopicType.isBatched(existing) ? "a batch" : "an ordinary")
                                 + " topic, and the type cannot change; choose another name");
             }
             if (!TopicType.satisfies(existing, changed)) {
-                throw AdminException.rejected("already exists with " + text(existing) + "; use 'pharos topic update'");
+                throw AdminException.nameInUse("already exists with " + text(existing) + "; use 'pharos topic update'");
             }
             return "already exists with " + text(existing);
         });

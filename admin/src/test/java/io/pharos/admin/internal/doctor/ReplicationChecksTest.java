@@ -2,28 +2,46 @@ package io.pharos.admin.internal.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin.Voter;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
-import io.pharos.admin.internal.cluster.Topology.Role;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Replica.Role;
 import io.pharos.protocol.internal.replication.Build;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ReplicationChecksTest {
-    private static final Replica MASTER = new Replica(1, Role.MASTER, "m:1", true, true, null, null);
+    private static final Replica MASTER = replica(1, Role.MASTER, 0, null, null, null);
     private static final Voter LEADER = new Voter("c:1", ControllerAdmin.Role.LEADER, null);
 
     private static Replica slave(long lagBytes, String problem) {
-        return new Replica(2, Role.SLAVE, "s:1", true, problem == null, lagBytes, problem);
+        return replica(2, Role.SLAVE, lagBytes, problem, null, null);
+    }
+
+    private static Replica replica(
+            long id, Role role, long lagBytes, String problem, Build build, String storeProblem) {
+        String address = role == Role.MASTER ? "m:1" : "s:1";
+        return new Replica(
+                id,
+                role,
+                address,
+                Replica.State.UP,
+                true,
+                problem == null,
+                lagBytes,
+                problem,
+                null,
+                build,
+                storeProblem,
+                null);
     }
 
     private static List<String> findings(Voter voter, long minimum, Replica... replicas) {
-        Group group = new Group("c", "b", List.of("c:1"), 1L, List.of(1L, 2L), minimum, List.of(replicas));
-        return ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of(voter))).stream()
+        BrokerGroup group = new BrokerGroup(
+                "c", "b", List.of("c:1"), 1L, List.of(1L, 2L), minimum, List.of(replicas), null, List.of());
+        return ReplicationChecks.examine(List.of(group), List.of(voter)).stream()
                 .map(finding -> finding.check() + " " + finding.subject() + ": " + finding.problem())
                 .toList();
     }
@@ -46,11 +64,11 @@ class ReplicationChecksTest {
     @Test
     void replicaThatIsTooOldIsNamedBeforeAndAfterTheLevelRises() {
         List<Replica> replicas = List.of(
-                new Replica(1, Role.MASTER, "m:1", true, true, null, null, null, new Build("new", 2), null),
-                new Replica(2, Role.SLAVE, "s:1", true, true, 0L, null, null, Build.UNREPORTED, null));
+                replica(1, Role.MASTER, 0, null, new Build("new", 2), null),
+                replica(2, Role.SLAVE, 0, null, Build.UNREPORTED, null));
         Map.of(1, "cannot use the features of level 2", 2, "is never elected").forEach((level, consequence) -> {
-            Group group = new Group("c", "b", List.of(), null, null, null, replicas, level);
-            assertThat(ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of())))
+            BrokerGroup group = new BrokerGroup("c", "b", List.of(), null, null, null, replicas, level, List.of());
+            assertThat(ReplicationChecks.examine(List.of(group), List.of()))
                     .singleElement()
                     .satisfies(finding -> {
                         assertThat(finding.subject()).isEqualTo("b/2 at s:1");
@@ -61,10 +79,11 @@ class ReplicationChecksTest {
 
     @Test
     void fullDisksAreNoReasonToForceAnElection() {
-        Replica full = new Replica(2, Role.SLAVE, "s:1", true, true, null, null, null, null, "the disk is full");
-        Group group = new Group("c", "b", List.of("c:1"), 1L, List.of(2L), 1L, List.of(full));
+        Replica full = replica(2, Role.SLAVE, 0, null, null, "the disk is full");
+        BrokerGroup group =
+                new BrokerGroup("c", "b", List.of("c:1"), 1L, List.of(2L), 1L, List.of(full), null, List.of());
 
-        assertThat(ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of(LEADER))))
+        assertThat(ReplicationChecks.examine(List.of(group), List.of(LEADER)))
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.remedy())
                         .contains("free or repair the disks")
@@ -77,8 +96,9 @@ class ReplicationChecksTest {
         assertThat(findings(alone, 1, MASTER))
                 .anyMatch(text -> text.startsWith("REPLICATION b/2: is in the sync state set"));
 
-        Group group = new Group("c", "b", List.of("c:1"), 1L, List.of(1L, 2L), 1L, List.of(slave(0, null)));
-        assertThat(ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of(alone))))
+        BrokerGroup group = new BrokerGroup(
+                "c", "b", List.of("c:1"), 1L, List.of(1L, 2L), 1L, List.of(slave(0, null)), null, List.of());
+        assertThat(ReplicationChecks.examine(List.of(group), List.of(alone)))
                 .hasSize(3)
                 .allMatch(finding -> finding.remedy().contains("majority of the controllers"));
     }

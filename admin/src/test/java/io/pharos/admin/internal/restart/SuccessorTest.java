@@ -2,11 +2,10 @@ package io.pharos.admin.internal.restart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
-import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
-import io.pharos.admin.internal.cluster.Topology.Role;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Replica.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,29 +35,33 @@ class SuccessorTest {
     }
 
     private static Optional<String> refusal(int id, Set<Integer> full) {
-        ReplicaGroups replication = new ReplicaGroups(
+        ClusterView cluster = new ClusterView(
+                List.of(),
+                Map.of(),
                 List.of(group("b", full)),
-                List.of(new ControllerAdmin.Voter("c:1", ControllerAdmin.Role.LEADER, null)));
-        ClusterView cluster = new ClusterView(List.of(), Map.of(), replication, List.of(), List.of());
+                List.of(new ControllerAdmin.Voter("c:1", ControllerAdmin.Role.LEADER, null)),
+                List.of());
         return new StopRules(null, cluster)
                 .check(new Server(id == 1 ? Server.Role.MASTER : Server.Role.SLAVE, "b", "h" + id + ":1"))
                 .map(Refusal::reason);
     }
 
-    private static Group group(String name, Set<Integer> full) {
+    private static BrokerGroup group(String name, Set<Integer> full) {
         List<Replica> replicas = Stream.of(1, 2, 3)
                 .map(id -> new Replica(
                         id,
                         id == 1 ? Role.MASTER : Role.SLAVE,
                         "h" + id + ":1",
+                        Replica.State.UP,
                         true,
                         true,
                         null,
                         null,
                         null,
                         null,
-                        full.contains(id) ? "full" : null))
+                        full.contains(id) ? "full" : null,
+                        null))
                 .toList();
-        return new Group("c", name, List.of("c:1"), 1L, List.of(1L, 2L, 3L), 2L, replicas);
+        return new BrokerGroup("c", name, List.of("c:1"), 1L, List.of(1L, 2L, 3L), 2L, replicas, null, List.of());
     }
 }

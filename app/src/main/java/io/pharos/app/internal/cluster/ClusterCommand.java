@@ -1,28 +1,83 @@
 package io.pharos.app.internal.cluster;
 
-import io.pharos.admin.internal.cluster.ClusterAdmin;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.LogSummary;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Report;
+import io.pharos.admin.internal.cluster.Verdict;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
 import io.pharos.app.internal.cli.Times;
 import io.pharos.protocol.internal.replication.Build;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** {@code pharos cluster}. */
 @Command(name = "cluster", description = "Shows the name servers, brokers, replicas and controllers.")
 public final class ClusterCommand extends ClientCommand {
+    /** The JSON output. */
+    record Overview(List<ClusterSnapshot.NameServer> nameServers, List<Broker> brokers, Replication replication) {}
+
+    record Replication(List<BrokerGroup> groups, List<ControllerAdmin.Voter> controllers) {}
+
+    /** A group by its registered addresses. {@code stats} are the master's, and null if it did not respond. */
+    record Broker(
+            String cluster,
+            String name,
+            @Nullable String address,
+            List<String> slaves,
+            boolean fenced,
+            Report.@Nullable Stats stats,
+            Verdict sends,
+            Verdict reads) {}
+
     @Override
     protected int run() {
-        return output().report("cluster", new ClusterAdmin(admin()).overview(), this::print);
+        ClusterSnapshot cluster = ClusterSnapshot.read(admin());
+        Map<String, BrokerRef> refs =
+                cluster.roster().brokers().stream().collect(Collectors.toMap(BrokerClient::name, BrokerClient::ref));
+        // The table of replicas shows a slave that does not respond.
+        List<Outcome> failures = new ArrayList<>(cluster.failures());
+        failures.removeIf(failure ->
+                refs.keySet().stream().anyMatch(name -> failure.target().startsWith(name + "/")));
+        List<Broker> brokers = new ArrayList<>();
+        for (BrokerGroup group : cluster.members()) {
+            BrokerRef ref =
+                    refs.getOrDefault(group.name(), new BrokerRef(group.cluster(), group.name(), null, List.of()));
+            if (group.hasRegisteredReplica()) {
+                failures.addAll(AdminClient.attempt(ref, BrokerRef::address).failures());
+            }
+            brokers.add(new Broker(
+                    ref.cluster(),
+                    ref.name(),
+                    ref.master(),
+                    ref.slaves(),
+                    cluster.fences().stream().anyMatch(fence -> fence.isOn(ref.name(), null)),
+                    group.replica(String.valueOf(ref.master()))
+                            .map(Replica::stats)
+                            .orElse(null),
+                    group.sends(),
+                    group.reads()));
+        }
+        Overview overview = new Overview(
+                cluster.nameServers(), brokers, new Replication(cluster.replicated(), cluster.controllers()));
+        return output().report("cluster", new Partial<>(overview, failures), this::print);
     }
 
-    private void print(ClusterAdmin.Overview overview) {
+    private void print(Overview overview) {
         Table nameServers = new Table("NAME-SERVER", "STATUS", "BROKERS", "BUILD");
         overview.nameServers()
                 .forEach(server -> nameServers.row(
@@ -33,41 +88,32 @@ public final class ClusterCommand extends ClientCommand {
         Table brokers = new Table(
                 "CLUSTER", "BROKER", "ADDRESS", "STATUS", "VERSION", "UPTIME", "IN/S", "OUT/S", "DISK%", "SLAVES",
                 "BUILD", "LEVEL");
-        for (ClusterAdmin.BrokerStatus broker : overview.brokers()) {
-            ClusterAdmin.BrokerStats stats = broker.stats();
-            if (stats == null) {
-                brokers.row(
-                        broker.cluster(),
-                        broker.name(),
-                        broker.address(),
-                        "FAILED",
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        broker.slaves(),
-                        null,
-                        null);
-            } else {
-                brokers.row(
-                        broker.cluster(),
-                        broker.name(),
-                        broker.address(),
-                        stats.permission() + (broker.fenced() ? ",fenced" : ""),
-                        stats.version(),
-                        Times.format(stats.uptimeSeconds()),
-                        stats.inPerSecond(),
-                        stats.outPerSecond(),
-                        stats.diskPercent(),
-                        broker.slaves(),
-                        describe(stats.build()),
-                        stats.featureLevel());
-            }
+        for (Broker broker : overview.brokers()) {
+            Optional<Report.Stats> stats = Optional.ofNullable(broker.stats());
+            brokers.row(
+                    broker.cluster(),
+                    broker.name(),
+                    broker.address(),
+                    stats.map(own -> own.permission() + (broker.fenced() ? ",fenced" : ""))
+                            .orElse("FAILED"),
+                    stats.map(Report.Stats::version).orElse(null),
+                    stats.map(own -> Times.format(own.uptimeSeconds())).orElse(null),
+                    stats.map(Report.Stats::inPerSecond).orElse(null),
+                    stats.map(Report.Stats::outPerSecond).orElse(null),
+                    stats.map(Report.Stats::diskPercent).orElse(null),
+                    broker.slaves(),
+                    stats.map(own -> describe(own.build())).orElse(null),
+                    stats.map(Report.Stats::featureLevel).orElse(null));
         }
         output().table(nameServers);
         output().line("");
         output().table(brokers);
+        for (Broker broker : overview.brokers()) {
+            if (broker.sends().isFault()) {
+                output().line((broker.reads().isFault() ? "Sends and reads fail: " : "Sends fail: ") + broker.name()
+                        + " " + broker.sends().reason());
+            }
+        }
         printReplicas(overview.replication().groups());
         printControllers(overview.replication().controllers());
     }
@@ -77,7 +123,7 @@ public final class ClusterCommand extends ClientCommand {
         return build == null ? null : build.version() + "/" + build.featureLevel();
     }
 
-    private void printReplicas(List<ReplicaGroups.Group> groups) {
+    private void printReplicas(List<BrokerGroup> groups) {
         if (groups.isEmpty()) {
             return;
         }
@@ -94,17 +140,17 @@ public final class ClusterCommand extends ClientCommand {
                 "LOG-END",
                 "BUILD",
                 "PROBLEM");
-        for (ReplicaGroups.Group group : groups) {
-            String master = "NONE";
-            for (ReplicaGroups.Replica replica : group.replicas()) {
-                master = replica.role() == Topology.Role.MASTER ? Long.toString(replica.id()) : master;
+        for (BrokerGroup group : groups) {
+            for (Replica replica : group.replicas()) {
                 LogSummary log = replica.log();
                 replicas.row(
                         group.name(),
                         replica.id(),
-                        replica.up() || replica.deniesCaller()
-                                ? replica.role().name().toLowerCase(Locale.ROOT)
-                                : "DOWN",
+                        switch (replica.state()) {
+                            case UP, DENIED -> replica.role().name().toLowerCase(Locale.ROOT);
+                            case UNREGISTERED -> "UNREGISTERED";
+                            case UNREACHABLE, DOWN -> "DOWN";
+                        },
                         replica.address(),
                         replica.inSync(),
                         replica.lagBytes(),
@@ -117,7 +163,7 @@ public final class ClusterCommand extends ClientCommand {
             summary.row(
                     group.name(),
                     failoverOf(group),
-                    master,
+                    group.master().map(master -> Long.toString(master.id())).orElse("NONE"),
                     group.epoch(),
                     group.syncStateSet(),
                     group.minInSyncReplicas(),
@@ -129,7 +175,7 @@ public final class ClusterCommand extends ClientCommand {
         output().table(replicas);
     }
 
-    static @Nullable String problemOf(ReplicaGroups.Replica replica) {
+    static @Nullable String problemOf(Replica replica) {
         LogSummary log = replica.log();
         String problem = replica.problem() == null ? replica.storeProblem() : replica.problem();
         return problem == null && log != null && log.corruptAt() != null
@@ -138,11 +184,11 @@ public final class ClusterCommand extends ClientCommand {
     }
 
     /** Null if no replica could say whether it has a controller. */
-    private static @Nullable String failoverOf(ReplicaGroups.Group group) {
+    private static @Nullable String failoverOf(BrokerGroup group) {
         if (!group.controllers().isEmpty()) {
             return "automatic";
         }
-        return group.replicas().stream().anyMatch(ReplicaGroups.Replica::up) ? "manual" : null;
+        return group.replicas().stream().anyMatch(Replica::up) ? "manual" : null;
     }
 
     private void printControllers(List<ControllerAdmin.Voter> voters) {

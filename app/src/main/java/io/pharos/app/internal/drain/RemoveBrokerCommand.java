@@ -1,6 +1,5 @@
 package io.pharos.app.internal.drain;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -8,11 +7,8 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.DestructiveCommand;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
-import io.pharos.protocol.route.ClusterInfo;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,10 +28,9 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
 
     @Override
     protected int run() throws IOException {
-        Partial<Map<String, ClusterInfo>> views = new Discovery(admin()).views();
-        Roster roster = Roster.read(admin(), views.value());
+        Roster roster = Roster.read(admin());
         if (!roster.isKept()) {
-            views.requireComplete();
+            new Partial<>(roster, roster.unreachable()).requireComplete();
             throw AdminException.rejected("these name servers keep no roster, so there is nothing to remove");
         }
         RosterEntry group = roster.find(broker)
@@ -43,7 +38,7 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
                         "broker", broker, roster.groups().keySet(), "see 'pharos cluster'"));
         Long id = slave;
         if (id != null) {
-            removeSlave(roster, group, id, views.value());
+            removeSlave(roster, group, id);
         } else if (roster.registered().contains(broker)) {
             throw AdminException.rejected(broker + " is running; run 'pharos drain " + broker + "', or stop it first");
         } else if (roster.isMember(broker)) {
@@ -54,13 +49,11 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
                         List.of(new Outcome(broker, true, id == null ? "removed" : "slave " + id + " removed")));
     }
 
-    private void removeSlave(Roster roster, RosterEntry group, long id, Map<String, ClusterInfo> views) {
+    private void removeSlave(Roster roster, RosterEntry group, long id) {
         if (id <= 0 || !group.replicas().containsKey(id)) {
             throw AdminException.rejected(broker + " has no slave " + id + "; see 'pharos cluster'");
         }
-        if (views.values().stream()
-                .flatMap(view -> Stream.ofNullable(view.brokers().get(broker)))
-                .anyMatch(data -> data.addresses().containsKey(id))) {
+        if (roster.addressesOf(broker).values().stream().anyMatch(addresses -> addresses.containsKey(id))) {
             throw AdminException.rejected("slave " + id + " of " + broker + " is running; stop it first");
         }
         roster.change(new ChangeBrokerRoster(broker, null, id));

@@ -39,7 +39,7 @@ public final class ClusterApi implements AutoCloseable {
         new QuotaApi(reader, writer).register(routes);
         new StorageApi(reader).register(routes);
         new LiteApi(reader).register(routes);
-        new ReplicationApi(reader).register(routes);
+        new ReplicationApi(reader, snapshots).register(routes);
     }
 
     @Override

@@ -1,6 +1,10 @@
 package io.pharos.console.internal.api;
 
-import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
+import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Report;
+import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
@@ -8,6 +12,7 @@ import io.pharos.base.Clock;
 import io.pharos.console.internal.http.Routes;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +37,31 @@ final class OverviewApi {
             @Nullable Long outPerSecond,
             @Nullable Long lag) {}
 
+    /** {@code writesStopped} is by the broker's permission or by any name server, and null if that is unknown. */
+    record Group(
+            String cluster,
+            String name,
+            @Nullable Boolean writesStopped,
+            List<FenceAdmin.Fence> fences,
+            List<Member> replicas,
+            Verdict sends,
+            Verdict reads) {}
+
+    /** A replica by its broker id, which is 0 for a master. */
+    record Member(
+            long id,
+            Replica.Role role,
+            String address,
+            Replica.State state,
+            @Nullable Long lagBytes,
+            Report.@Nullable Stats stats) {
+        static Member of(Replica replica) {
+            long id = replica.role() == Replica.Role.MASTER ? 0 : replica.id();
+            return new Member(
+                    id, replica.role(), replica.address(), replica.state(), replica.lagBytes(), replica.stats());
+        }
+    }
+
     OverviewApi(Snapshots snapshots, Clock clock) {
         this.snapshots = snapshots;
         this.clock = clock;
@@ -39,18 +69,46 @@ final class OverviewApi {
     }
 
     void register(Routes routes) {
-        routes.read("/api/cluster", input -> Routes.report("cluster", snapshots.topology.get()));
+        routes.read("/api/cluster", input -> describe(snapshots.cluster.get()));
         routes.read("/api/doctor", input -> Map.of("findings", snapshots.findings.get()));
         routes.read("/api/samples", input -> Map.of("samples", samples.get()));
     }
 
+    private static Map<String, Object> describe(ClusterSnapshot cluster) {
+        List<Group> groups = cluster.members().stream()
+                .map(group -> new Group(
+                        group.cluster(),
+                        group.name(),
+                        group.readOnlyAt().isEmpty()
+                                ? group.master()
+                                        .map(Replica::stats)
+                                        .map(stats -> !stats.writable())
+                                        .orElse(null)
+                                : Boolean.TRUE,
+                        cluster.fences().stream()
+                                .filter(fence -> group.name().equals(fence.broker()))
+                                .toList(),
+                        group.replicas().stream()
+                                .map(Member::of)
+                                .sorted(Comparator.comparingLong(Member::id))
+                                .toList(),
+                        group.sends(),
+                        group.reads()))
+                .toList();
+        return Routes.report(
+                "cluster",
+                new Partial<>(Map.of("nameServers", cluster.nameServers(), "brokers", groups), cluster.failures()));
+    }
+
     private List<Sample> addSample() {
-        List<Topology.Replica> replicas = snapshots.topology.get().value().brokers().stream()
-                .flatMap(broker -> broker.replicas().stream())
+        // A replica that is not registered has no clients.
+        List<Replica> replicas = snapshots.cluster.get().groups().stream()
+                .flatMap(group -> group.replicas().stream())
+                .filter(Replica::isRegistered)
                 .toList();
         // Only masters accept sends, but slaves serve reads too.
-        List<Topology.Replica> masters = replicas.stream()
-                .filter(replica -> replica.role() == Topology.Role.MASTER)
+        List<Replica> masters = replicas.stream()
+                .filter(replica -> replica.role() == Replica.Role.MASTER)
                 .toList();
         Long lag = lag();
         long now = clock.wallMillis();
@@ -59,7 +117,7 @@ final class OverviewApi {
             history.removeFirst();
         }
         history.add(new Sample(
-                now, sum(masters, Topology.Stats::inPerSecond), sum(replicas, Topology.Stats::outPerSecond), lag));
+                now, sum(masters, Report.Stats::inPerSecond), sum(replicas, Report.Stats::outPerSecond), lag));
         return List.copyOf(history);
     }
 
@@ -78,10 +136,11 @@ final class OverviewApi {
         }
     }
 
-    private static @Nullable Long sum(List<Topology.Replica> replicas, Function<Topology.Stats, @Nullable Long> rate) {
+    private static @Nullable Long sum(List<Replica> replicas, Function<Report.Stats, @Nullable Long> rate) {
         long sum = 0;
-        for (Topology.Replica replica : replicas) {
-            Long value = replica.stats() == null ? null : rate.apply(replica.stats());
+        for (Replica replica : replicas) {
+            Report.Stats stats = replica.stats();
+            Long value = stats == null ? null : rate.apply(stats);
             if (value == null) {
                 return null;
             }

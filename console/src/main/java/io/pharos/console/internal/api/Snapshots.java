@@ -2,9 +2,9 @@ package io.pharos.console.internal.api;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
-import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.admin.internal.group.GroupAdmin;
@@ -26,7 +26,7 @@ final class Snapshots {
 
     private static final int MAX_GROUP_PAGES = 16;
 
-    final Snapshot<Partial<Topology>> topology;
+    final Snapshot<ClusterSnapshot> cluster;
     final Snapshot<Partial<List<TopicAdmin.Summary>>> userTopics;
     final Snapshot<Partial<List<TopicAdmin.Summary>>> allTopics;
     final Snapshot<Partial<List<String>>> groupNames;
@@ -42,12 +42,12 @@ final class Snapshots {
 
     Snapshots(AdminClient client) {
         this.client = client;
-        topology = new Snapshot<>(client.clock(), MAX_AGE, () -> Topology.read(client));
+        cluster = new Snapshot<>(client.clock(), MAX_AGE, () -> ClusterSnapshot.read(client));
         userTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, false));
         allTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, true));
         groupNames = new Snapshot<>(client.clock(), MAX_AGE, () -> new GroupAdmin(client).names(Scope.ALL));
         userGroups = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new GroupAdmin(client).list(Scope.ALL, false));
-        findings = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new Doctor(client).examine());
+        findings = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new Doctor(client).examine(cluster.get()));
         deadGroups = new Snapshot<>(
                 client.clock(), MAX_AGE, () -> Roster.read(client).failures(Scope.ALL));
     }
@@ -62,7 +62,7 @@ final class Snapshots {
     }
 
     void invalidate() {
-        Stream.<Snapshot<?>>of(topology, userTopics, allTopics, groupNames, userGroups, findings, deadGroups)
+        Stream.<Snapshot<?>>of(cluster, userTopics, allTopics, groupNames, userGroups, findings, deadGroups)
                 .forEach(Snapshot::invalidate);
         groupPages.invalidateAll();
     }

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.storage.RetentionPreview;
@@ -69,7 +70,7 @@ final class TopicApi {
         Input.check("name", () -> ResourceNames.checkTopic(name));
         TopicChange settings = settings(input, "queues", "queues");
         List<Outcome> outcomes = Input.at(scopeField(input), () -> topics.create(scope(input), name, settings));
-        boolean exists = outcomes.stream().anyMatch(outcome -> outcome.detail().startsWith("already exists"));
+        boolean exists = outcomes.stream().anyMatch(outcome -> outcome.code() == AdminException.NAME_IN_USE);
         return ApiException.requireSuccess(outcomes, exists ? "name" : null);
     }
 

@@ -21,6 +21,7 @@ import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /** Registers the broker's topics with the name servers. Replication decides the role. */
 public final class RegistrationFeature implements Feature {
@@ -60,6 +61,7 @@ public final class RegistrationFeature implements Feature {
         nameServers.enter(broker.requests(server(NotifyMinBrokerIdChange.SPEC, Action.UPDATE)));
         broker.onConfigure(this::configure);
         broker.metrics(this::show);
+        broker.runtimeInfo(this::runtimeInfo);
         broker.onStart(() -> {
             topics.onChange(nameServers::changed);
             routePermission.watch(timer, nameServers::changed);
@@ -76,6 +78,15 @@ public final class RegistrationFeature implements Feature {
             registeredPermission = permission.announced();
             nameServers.changed();
         }
+    }
+
+    /** Lets the tools say why a running broker is in no route. */
+    private Map<String, String> runtimeInfo() {
+        return nameServers.status().stream()
+                .filter(server -> !server.registered() && server.failure() != null)
+                .findFirst()
+                .map(server -> Map.of("pharosRegistrationProblem", "at " + server.address() + ", " + server.failure()))
+                .orElse(Map.of());
     }
 
     private void show(BrokerMetrics metrics) {

@@ -3,11 +3,11 @@ import { el } from "../dom.js";
 import { bytes, count, duration, known, none } from "../format.js";
 import { t } from "../i18n.js";
 import { path } from "../router.js";
-import { badge, meter, page } from "../ui/parts.js";
+import { meter, page } from "../ui/parts.js";
 import { emptyState, loaded } from "../ui/states.js";
 import { table } from "../ui/table.js";
 import { replicationCards, restartProgress } from "./replication.js";
-import { brokerStatus, noBrokers, roleName } from "./topology.js";
+import { brokerStatus, noBrokers, replicaStatus, roleName } from "./topology.js";
 
 const DISK_WARNING_PERCENT = 75;
 
@@ -16,10 +16,8 @@ const disk = (percent) =>
     el("span.disk", meter(percent / 100, percent > DISK_WARNING_PERCENT ? "warn" : "info"), `${percent}%`);
 
 /** @param {{broker: Api.Broker, replica: Api.Replica}} row */
-function status({ broker, replica }) {
-    if (replica === broker.replicas[0]) return brokerStatus(broker);
-    return replica.stats ? badge("ok", t("Online")) : badge("bad", t("No response"));
-}
+const status = ({ broker, replica }) =>
+    replica === broker.replicas[0] ? brokerStatus(broker) : replicaStatus(replica);
 
 /**
  * One row for each master and slave.

@@ -8,7 +8,7 @@ import { Chart } from "../ui/chart.js";
 import { icon } from "../ui/icons.js";
 import { badge, card, page, stats } from "../ui/parts.js";
 import { emptyState, errorState, loaded, loading } from "../ui/states.js";
-import { topology } from "./topology.js";
+import { isFault, topology } from "./topology.js";
 
 const MAX_FINDINGS = 100;
 const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable", "duplicate_broker"];
@@ -58,9 +58,17 @@ function findingItem({ check, subject, problem, remedy }) {
 
 /** @param {Api.Broker[]} brokers */
 function failingGroups(brokers) {
-    const failing = brokers.filter(({ sendProblem }) => sendProblem);
-    const items = failing.map(({ name, sendProblem }) =>
-        el("li.finding.bad", icon("warning"), el("div.grow", el("strong", name), " · ", sendProblem)),
+    const failing = brokers.filter(({ sends }) => isFault(sends));
+    const items = failing.map(({ name, sends, reads }) =>
+        el(
+            "li.finding.bad",
+            icon("warning"),
+            el(
+                "div.grow",
+                el("div", el("strong", name), " ", sends.reason),
+                el("p.muted", reads.status === "ok" ? t("Consumers can still read.") : t("Consumers cannot read.")),
+            ),
+        ),
     );
     return failing.length > 0 && card(t("Sends fail"), null, el("ul.findings", { role: "alert" }, items));
 }

@@ -3,6 +3,7 @@ import { bytes, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { badge, card, meter } from "../ui/parts.js";
 import { table } from "../ui/table.js";
+import { replicaStatus } from "./topology.js";
 
 /** @param {Api.Restart} restart */
 function restartCard({ state, steps, detail }) {
@@ -24,8 +25,8 @@ function restartCard({ state, steps, detail }) {
 }
 
 /** @param {Api.GroupReplica} replica */
-function replicaState({ up, inSync, problem }) {
-    if (!up) return badge("bad", t("No response"));
+function replicaState({ state, inSync, problem }) {
+    if (state !== "up") return replicaStatus({ state });
     return inSync === false || problem ? badge("warn", t("Not in sync")) : badge("ok", t("In sync"));
 }
 

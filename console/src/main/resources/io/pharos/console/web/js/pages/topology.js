@@ -6,17 +6,34 @@ import { icon } from "../ui/icons.js";
 import { badge } from "../ui/parts.js";
 import { emptyState } from "../ui/states.js";
 
-/** @param {Api.Broker} broker */
-export const masterOf = (broker) => broker.replicas.find(({ role }) => role === "master");
+/**
+ * Whether an operation fails, although no operator has stopped it.
+ * @param {Api.Verdict} verdict
+ */
+export const isFault = ({ status }) => !["ok", "stopped", "unknown"].includes(status);
 
 /** @param {Api.Broker} broker */
-export function brokerStatus(broker) {
-    const master = masterOf(broker);
-    if (!master) return badge("bad", t("No master"));
-    if (!master.stats) return badge("bad", t("No response"));
-    if (broker.sendProblem) return badge("bad", t("Sends fail"));
-    return broker.writesStopped ? badge("warn", t("Writes stopped")) : badge("ok", t("Writable"));
-}
+export const brokerStatus = ({ sends }) =>
+    ({
+        ok: badge("ok", t("Writable")),
+        stopped: badge("warn", t("Writes stopped")),
+        too_few_replicas: badge("bad", t("Too few replicas")),
+        store_failure: badge("bad", t("Disk rejects sends")),
+        unknown: badge("warn", t("Access denied")),
+        unreachable: badge("bad", t("No response")),
+        no_master: badge("bad", t("No master")),
+        group_down: badge("bad", t("Down")),
+    })[sends.status];
+
+/** @param {{state: Api.ReplicaState}} replica */
+export const replicaStatus = ({ state }) =>
+    ({
+        up: badge("ok", t("Online")),
+        denied: badge("warn", t("Access denied")),
+        unreachable: badge("bad", t("No response")),
+        unregistered: badge("bad", t("Not registered")),
+        down: badge("bad", t("Down")),
+    })[state];
 
 /** @param {Api.Replica} replica */
 export const roleName = ({ role, id }) => (role === "master" ? t("Master") : t("Slave {0}", id));
@@ -47,9 +64,9 @@ function replicaRow(replica) {
             : [el("div", known(replica.lagBytes, bytes)), el("div.muted", t("behind"))];
     return el(
         `li.replica.${replica.role}`,
-        el(`span.dot.${replica.stats ? "ok" : "bad"}`, { title: replica.stats ? t("Online") : t("No response") }),
+        el(`span.dot.${replica.stats ? "ok" : "bad"}`),
         el("div.grow", el("div.node-title", roleName(replica)), el("div.mono.muted", replica.address)),
-        el("div.figure", figure),
+        replica.stats ? el("div.figure", figure) : replicaStatus(replica),
     );
 }
 
@@ -58,7 +75,7 @@ function brokerGroup(broker) {
     const fences = new Set(broker.fences.map(({ topic, reason }) => (topic ? `${topic}: ${reason}` : reason)));
     return el(
         "li.broker-group",
-        { class: broker.sendProblem ? "down" : broker.writesStopped && "stopped" },
+        { class: isFault(broker.sends) ? "down" : broker.writesStopped && "stopped" },
         el(
             "div.broker-title",
             el("a.name.grow", { href: path`/brokers/${broker.name}`, title: broker.cluster }, broker.name),
