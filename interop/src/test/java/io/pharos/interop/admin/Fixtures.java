@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Shortcuts for setting up brokers. */
-final class Fixtures {
+public final class Fixtures {
     private Fixtures() {}
 
     static AdminClient client(NameServer... servers) {
@@ -58,7 +58,7 @@ final class Fixtures {
     }
 
     /** Sends to queue 0. The unique key is also the body. */
-    static SendMessage.Answer send(
+    public static SendMessage.Answer send(
             BrokerClient broker, String topic, String uniqueKey, Map<String, String> properties) {
         Map<String, String> all = new HashMap<>(properties);
         all.put(MessageProperties.UNIQUE_KEY, uniqueKey);

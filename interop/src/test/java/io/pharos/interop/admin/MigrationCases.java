@@ -153,6 +153,7 @@ abstract class MigrationCases {
         BrokerClient apache = group.at(group.apache);
         apache.commit("offline", "orders", 1, 17);
         deleteTopics(apache);
+        long ofRefilled = apache.offsets().get("offline", "refilled", 0);
         popOnce(group.apache, "on Apache RocketMQ");
         deferred = group.lab.deferredClient(clients, group.nameServer.address(), "transactions");
         deferred.order("half", "deferred", "open", "UNKNOW", "COMMIT_MESSAGE");
@@ -178,6 +179,9 @@ abstract class MigrationCases {
         assertThat(stored(pharos, "reused")).isEmpty();
         assertThat(stored(pharos, "recreated")).isEmpty();
         assertThat(stored(pharos, "refilled").values()).containsExactly("new");
+        assertThat(group.at(pharos).offsets().get("offline", "refilled", 0))
+                .as("the offset in a recreated topic")
+                .isEqualTo(ofRefilled);
         assertOldMasterServesNobody();
         awaitSends();
         workload.halt();
@@ -199,12 +203,16 @@ abstract class MigrationCases {
                         assertThat(stored(pharos, "deferred").values()).containsExactlyInAnyOrderElementsOf(expected));
     }
 
-    /** Deletes three topics with messages. Two are created again, and one of those gets a new message. */
+    /** Deletes three topics with messages. Two are created again, and one of those, in which a group had an offset, gets a new message. */
     private void deleteTopics(BrokerClient apache) {
         for (String topic : List.of("reused", "recreated", "refilled")) {
             Fixtures.createTopic(apache, topic, QUEUES);
             IntStream.range(0, 3).forEach(i -> Fixtures.send(apache, topic, "old" + i, Map.of("WAIT", "false")));
             await().until(() -> stored(group.apache, topic).size() == 3);
+            if (topic.equals("refilled")) {
+                apache.commit("offline", topic, 0, 3);
+                await().atMost(TIMEOUT).until(() -> group.at(pharos).offsets().get("offline", topic, 0) == 3);
+            }
             apache.call(new DeleteTopicInBroker(topic));
         }
         Fixtures.createTopic(apache, "recreated", QUEUES);

@@ -110,6 +110,7 @@ enum ReplicaState {
         settings.keySet()
                 .removeIf(key ->
                         key.matches("rocketmqHome|brokerId|brokerRole|brokerIP.|bindAddress|storePath.*|.*Port"));
+        settings.put("required protection", broker.runtime().stats().values().get("pharosRequiredProtection"));
         return settings;
     }
 

@@ -18,6 +18,7 @@ final class Traffic implements AutoCloseable {
             TimerLoad::new,
             OpenTransactionLoad::new,
             RetryLoad::new,
+            DroppedLetterLoad::new,
             PopLoad::new,
             GrpcLoad::new,
             LiteLoad::new,
