@@ -70,14 +70,23 @@ public final class SimulatedCluster implements Routes, Rpc {
 
     /** Gives topic T one queue on broker a, whose master is now at another address. */
     public void failOver(String address) {
-        route("T", Map.of("a", 6), name -> address);
+        route("T", Map.of("a", 6), name -> address, Map.of());
     }
 
     public void route(String topic, Map<String, Integer> permissions) {
-        route(topic, permissions, name -> name);
+        route(topic, permissions, name -> name, Map.of());
     }
 
-    private void route(String topic, Map<String, Integer> permissions, UnaryOperator<String> master) {
+    /** As {@link #route(Map)}, from a name server that reserves queues of groups that are down. */
+    public void route(Map<String, Integer> permissions, Map<String, Integer> reserved) {
+        route("T", permissions, name -> name, reserved);
+    }
+
+    private void route(
+            String topic,
+            Map<String, Integer> permissions,
+            UnaryOperator<String> master,
+            Map<String, Integer> reserved) {
         Route route = Route.of(
                 topic,
                 new TopicRoute(
@@ -90,7 +99,8 @@ public final class SimulatedCluster implements Routes, Rpc {
                                 .toList(),
                         Map.of(),
                         null,
-                        null));
+                        null,
+                        reserved));
         routes.put(topic, route);
         watchers.getOrDefault(topic, unused -> {}).accept(route);
     }

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.Test;
 /** Kills and freezes brokers, and restarts name servers, while routes are queried. */
 @Tag(Tags.INTEGRATION)
 class BrokerLossTest {
+    /** The only member of a route that Apache RocketMQ lacks. */
+    private static final String RESERVATION = "\n reservedQueues:{group:1}";
+
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     private static final int DEADLINE_SECONDS = 5;
 
@@ -76,8 +79,10 @@ class BrokerLossTest {
                     .untilAsserted(
                             () -> assertThat(OURS.route("group").body()).contains("\"0\":\"" + SLAVE.address() + "\""));
             await("the same at the original")
-                    .untilAsserted(() -> assertThat(OURS.route("group").canonicalBody())
-                            .isEqualTo(THEIRS.route("group").canonicalBody()));
+                    .untilAsserted(
+                            () -> assertThat(OURS.route("group").canonicalBody().replace(RESERVATION, ""))
+                                    .isEqualTo(THEIRS.route("group").canonicalBody()));
+            assertThat(OURS.route("group").canonicalBody()).contains(RESERVATION);
             await("the same members")
                     .untilAsserted(() -> assertThat(
                                     OURS.call(Requests.CLUSTER_INFO, Map.of()).canonicalBody())

@@ -27,6 +27,7 @@ final class FragmentRouteEncoder implements RouteEncoder {
 
     private final Map<String, BrokerFragments> brokers = new ConcurrentHashMap<>();
     private final Map<QueueData, byte[]> queues = new ConcurrentHashMap<>();
+    private final Map<Map<String, Integer>, byte[]> tails = new ConcurrentHashMap<>();
 
     private static final class BrokerFragments {
         private final BrokerData source;
@@ -53,11 +54,12 @@ final class FragmentRouteEncoder implements RouteEncoder {
         for (int i = 0; i < queueParts.length; i++) {
             queueParts[i] = queue(route.queues().get(i));
         }
+        byte[] tail = route.reservedQueues().isEmpty() ? TAIL : tail(route.reservedQueues());
         ByteBuffer body = ByteBuffer.allocate(
-                HEAD.length + joinedLength(brokerParts) + MIDDLE.length + joinedLength(queueParts) + TAIL.length);
+                HEAD.length + joinedLength(brokerParts) + MIDDLE.length + joinedLength(queueParts) + tail.length);
         join(body.put(HEAD), brokerParts);
         join(body.put(MIDDLE), queueParts);
-        body.put(TAIL);
+        body.put(tail);
         return body.array();
     }
 
@@ -72,6 +74,15 @@ final class FragmentRouteEncoder implements RouteEncoder {
     private byte[] queue(QueueData queue) {
         byte[] cached = queues.get(queue);
         return cached != null ? cached : put(queues, queue, fragment(List.of(), List.of(queue), true));
+    }
+
+    private byte[] tail(Map<String, Integer> reserved) {
+        byte[] cached = tails.get(reserved);
+        if (cached != null) {
+            return cached;
+        }
+        byte[] whole = encodeWhole(new TopicRoute(List.of(), List.of(), Map.of(), null, null, reserved), true);
+        return put(tails, reserved, Arrays.copyOfRange(whole, HEAD.length + MIDDLE.length, whole.length));
     }
 
     private static <K, V> V put(Map<K, V> cache, K key, V value) {

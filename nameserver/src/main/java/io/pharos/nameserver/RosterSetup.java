@@ -7,6 +7,7 @@ import io.pharos.nameserver.fellow.Fellows;
 import io.pharos.nameserver.internal.Membership;
 import io.pharos.nameserver.internal.RosterStore;
 import io.pharos.nameserver.route.Routes;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,6 +29,9 @@ record RosterSetup(RosterStore store, Membership membership) {
         RosterStore store = RosterStore.open(directory, FileOps.system(), clock);
         Membership membership = new Membership(store, routes, clock);
         peers.share(store);
+        routes.useRoster(name -> store.find(name)
+                .filter(group -> group.state() == RosterEntry.State.MEMBER)
+                .isPresent());
         metrics.damaged("roster", store.corruptFiles());
         metrics.gauges(
                 "pharos_missing_broker_groups",

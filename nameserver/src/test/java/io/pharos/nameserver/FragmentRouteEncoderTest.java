@@ -42,7 +42,8 @@ class FragmentRouteEncoderTest {
                 queues,
                 rarely() ? Map.of("h:1", List.of("f:1")) : Map.of(),
                 rarely() ? "b:4" : null,
-                rarely() ? Map.of() : null);
+                rarely() ? Map.of() : null,
+                rarely() ? Map.of("r\"]é", random.nextInt(3), "s", 8) : Map.of());
     }
 
     private boolean rarely() {

@@ -28,6 +28,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.remoting.RequestTable;
@@ -61,9 +62,6 @@ public final class PopConsumer implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Producers keep the lite topics of an absent broker group there for this long. */
-    private static final Duration RESTART_TIME = Duration.ofMinutes(2);
-
     private final ClientContext context;
     private final Observer observer;
     private final ConsumerSettings settings;
@@ -85,8 +83,8 @@ public final class PopConsumer implements AutoCloseable {
     /** Set when a broker has returned a packed batch. Further pops would only move the group past more of them. */
     private volatile @Nullable String packedTopic;
 
-    /** By broker group, when a route that listed it was last replaced. */
-    private final Map<String, Long> lastListedNanos = new ConcurrentHashMap<>();
+    /** The broker groups to which producers send the lite topics of a {@link LiteConsumer}'s one topic. */
+    private final KeyLayout keyLayout = new KeyLayout();
 
     private volatile CompletableFuture<Void> routeChanged = new CompletableFuture<>();
     private volatile boolean closed;
@@ -104,10 +102,9 @@ public final class PopConsumer implements AutoCloseable {
     void start(boolean allowMissingTopics) {
         for (String topic : settings.topics()) {
             watches.add(context.routes().watch(topic, route -> {
-                long now = context.clock().monotonicNanos();
-                routes.getOrDefault(topic, Route.MISSING)
-                        .readable()
-                        .forEach(queue -> lastListedNanos.put(queue.brokerName(), now));
+                if (liteClientId != null) {
+                    keyLayout.update(route.source(), context.clock().monotonicNanos());
+                }
                 if (!route.equals(routes.put(topic, route))) {
                     FetchProblems.warnIfUnreadable(settings.group(), topic, route);
                 }
@@ -424,14 +421,13 @@ public final class PopConsumer implements AutoCloseable {
         return callEach(masters, request);
     }
 
-    /** As {@link #callAll}, but sends nothing and throws if a broker group has no master, or may be restarting. */
+    /** As {@link #callAll}, but sends nothing and throws if a broker group that has keys is down. */
     List<CompletableFuture<Command>> callAllOrNone(String topic, Request request) {
         long now = context.clock().monotonicNanos();
         Set<String> brokers =
                 sources().stream().map(MessageQueue::brokerName).collect(Collectors.toCollection(TreeSet::new));
-        lastListedNanos.values().removeIf(nanos -> now - nanos > RESTART_TIME.toNanos());
         Route route = routes.getOrDefault(topic, Route.MISSING);
-        lastListedNanos.keySet().stream()
+        keyLayout.update(route.source(), now).keySet().stream()
                 .filter(broker -> route.master(broker) == null)
                 .forEach(brokers::add);
         List<String> masters =

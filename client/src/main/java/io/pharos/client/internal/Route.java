@@ -8,8 +8,8 @@ import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,21 +26,23 @@ import org.jspecify.annotations.Nullable;
  * @param fixedOrder the queues of the name server's {@code orderTopicConf}; empty without one
  * @param brokers by name; empty when the topic does not exist
  * @param isStatic whether it is a static topic, whose logical queues this client does not support
+ * @param source as the name server has sent it
  */
 public record Route(
         List<MessageQueue> writable,
         List<MessageQueue> readable,
         List<MessageQueue> fixedOrder,
         SortedMap<String, BrokerData> brokers,
-        boolean isStatic) {
+        boolean isStatic,
+        TopicRoute source) {
     /** No broker has the topic. */
-    public static final Route MISSING = new Route(List.of(), List.of(), List.of(), Collections.emptySortedMap(), false);
+    public static final Route MISSING = of("", new TopicRoute(List.of(), List.of(), Map.of(), null, null));
 
     public static Route of(String topic, TopicRoute route) {
         SortedMap<String, BrokerData> brokers = new TreeMap<>();
         route.brokers().forEach(broker -> brokers.put(broker.brokerName(), broker));
         if (route.mappings() != null && !route.mappings().isEmpty()) {
-            return new Route(List.of(), List.of(), List.of(), brokers, true);
+            return new Route(List.of(), List.of(), List.of(), brokers, true, route);
         }
         SortedSet<MessageQueue> writable = new TreeSet<>();
         SortedSet<MessageQueue> readable = new TreeSet<>();
@@ -61,10 +63,11 @@ public record Route(
                 .map(entry -> entry.split(":", -1))
                 .flatMap(entry -> queues(topic, entry[0], Integer.parseInt(entry[1])).stream())
                 .toList();
-        return new Route(List.copyOf(writable), List.copyOf(readable), fixed, brokers, false);
+        return new Route(List.copyOf(writable), List.copyOf(readable), fixed, brokers, false, route);
     }
 
-    private static List<MessageQueue> queues(String topic, String broker, int count) {
+    /** The first {@code count} queues of a broker group. */
+    public static List<MessageQueue> queues(String topic, String broker, int count) {
         return IntStream.range(0, count)
                 .mapToObj(id -> new MessageQueue(topic, broker, id))
                 .toList();

@@ -1,24 +1,20 @@
 package io.pharos.client.producer;
 
-import io.pharos.client.internal.Route;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One lane for each broker group, for the unordered messages that deduplication ties to a group: those that the group may have
  * stored, and those with an idempotency key. Keys are spread by rendezvous hashing, so a group that joins or leaves moves only
- * its own share. A group without a master keeps its keys long enough to restart. Not thread-safe.
+ * its own share. Not thread-safe.
  */
 final class GroupLanes {
     private final Map<String, Lane> lanes = new HashMap<>();
-    private final Map<String, Long> missingSince = new HashMap<>();
 
     /** Holds messages while no group accepts any. */
     private final Lane unmapped = new Lane();
@@ -55,16 +51,8 @@ final class GroupLanes {
         return best;
     }
 
-    /** Call it on each route change, and periodically while messages wait. */
-    void update(Route route, long nowNanos) {
-        missingSince.keySet().removeIf(group -> route.master(group) != null);
-        Set<String> updated = new TreeSet<>();
-        route.writable().forEach(queue -> updated.add(queue.brokerName()));
-        Stream.concat(groups.stream(), route.brokers().keySet().stream())
-                .filter(group -> route.master(group) == null
-                        && nowNanos - missingSince.computeIfAbsent(group, name -> nowNanos)
-                                < OrderedLanes.RESTART_NANOS)
-                .forEach(updated::add);
+    /** Sets the groups that keys map to, sorted by name. */
+    void update(Set<String> updated) {
         if (!updated.equals(groups)) {
             groups = updated;
             removeAll().forEach(send -> laneOf(send).add(send));

@@ -1,28 +1,21 @@
 package io.pharos.client.producer;
 
-import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.internal.lite.LiteTopics;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
  * Maps ordering keys to queues, as Apache's {@code SelectMessageQueueByHash} does, with one lane for each queue.
  *
- * <p>A key that moves to another queue can be consumed out of order. So a broker that disappears keeps its keys long enough
- * to restart, and keys move only while no ordered request is in flight. Not thread-safe.
+ * <p>A key that moves to another queue can be consumed out of order. So keys move only while no ordered request is in
+ * flight. Not thread-safe.
  */
 final class OrderedLanes {
-    static final long RESTART_NANOS = Duration.ofMinutes(2).toNanos();
-
     private final Map<MessageQueue, Lane> lanes = new HashMap<>();
-    private final Map<String, Long> missingSince = new HashMap<>();
     /** Holds new messages while there is no layout, or it is about to change. */
     private final Lane unmapped = new Lane();
 
@@ -44,17 +37,8 @@ final class OrderedLanes {
         return lane.requests == 0;
     }
 
-    /** Call it on each route change, and periodically while messages wait. */
-    void update(Route route, long nowNanos) {
-        missingSince.keySet().removeIf(broker -> route.master(broker) != null);
-        SortedSet<MessageQueue> queues = new TreeSet<>(route.writable());
-        for (MessageQueue queue : target) {
-            if (route.master(queue.brokerName()) == null
-                    && nowNanos - missingSince.computeIfAbsent(queue.brokerName(), name -> nowNanos) < RESTART_NANOS) {
-                queues.add(queue);
-            }
-        }
-        List<MessageQueue> updated = route.fixedOrder().isEmpty() ? List.copyOf(queues) : route.fixedOrder();
+    /** Sets the sorted queues that keys map to. */
+    void update(List<MessageQueue> updated) {
         changing |= !updated.equals(target);
         target = updated;
     }

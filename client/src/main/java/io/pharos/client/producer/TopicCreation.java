@@ -1,9 +1,11 @@
 package io.pharos.client.producer;
 
 import io.pharos.client.internal.Route;
-import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.route.BrokerData;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.TopicRoute;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,18 +46,29 @@ final class TopicCreation {
     }
 
     private Route merged() {
+        if (pendingBrokers.isEmpty()) {
+            return actual;
+        }
         SortedMap<String, BrokerData> brokers = new TreeMap<>(template.brokers());
         brokers.keySet().retainAll(pendingBrokers);
         brokers.putAll(actual.brokers());
-        Stream<MessageQueue> future = template.writable().stream()
-                .filter(queue ->
-                        pendingBrokers.contains(queue.brokerName()) && queue.queueId() < Batch.NEW_TOPIC_QUEUES)
-                .map(queue -> new MessageQueue(topic, queue.brokerName(), queue.queueId()));
-        return new Route(
-                Stream.concat(actual.writable().stream(), future).sorted().toList(),
-                actual.readable(),
-                actual.fixedOrder(),
-                brokers,
-                actual.isStatic());
+        TopicRoute route = actual.source();
+        Stream<QueueData> future = template.source().queues().stream()
+                .filter(queues -> pendingBrokers.contains(queues.brokerName()))
+                .map(queues -> new QueueData(
+                        queues.brokerName(),
+                        0,
+                        Math.min(queues.writeQueues(), Batch.NEW_TOPIC_QUEUES),
+                        queues.permission(),
+                        0));
+        return Route.of(
+                topic,
+                new TopicRoute(
+                        List.copyOf(brokers.values()),
+                        Stream.concat(route.queues().stream(), future).toList(),
+                        route.filterServers(),
+                        route.orderTopicConf(),
+                        route.mappings(),
+                        route.reservedQueues()));
     }
 }

@@ -16,6 +16,7 @@ import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.extension.GetDedupWindow;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.KeyLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -59,6 +61,7 @@ final class TopicSender {
     private final Lane unordered = new Lane();
     private final OrderedLanes ordered = new OrderedLanes();
     private final GroupLanes tied = new GroupLanes();
+    private final KeyLayout keyLayout = new KeyLayout();
     private final QueueSelector selector;
     private final Map<Batch, CompletableFuture<?>> inFlight = new HashMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
@@ -162,8 +165,7 @@ final class TopicSender {
     private void use(Route update) {
         route = update;
         selector.update(update);
-        ordered.update(update, context.clock().monotonicNanos());
-        tied.update(update, context.clock().monotonicNanos());
+        mapKeys(update, context.clock().monotonicNanos());
         inFlight.forEach((batch, response) -> {
             String master = update.master(batch.queue.brokerName());
             if (master != null && !master.equals(batch.broker.address)) {
@@ -174,6 +176,15 @@ final class TopicSender {
             }
         });
         dispatch();
+    }
+
+    /** Runs on each route change, and periodically while messages wait. */
+    private void mapKeys(Route current, long nowNanos) {
+        SortedMap<String, Integer> groups = keyLayout.update(current.source(), nowNanos);
+        List<MessageQueue> queues = new ArrayList<>();
+        groups.forEach((group, count) -> queues.addAll(Route.queues(wireTopic, group, count)));
+        ordered.update(current.fixedOrder().isEmpty() ? queues : current.fixedOrder());
+        tied.update(groups.keySet());
     }
 
     private void dispatch() {
@@ -364,8 +375,7 @@ final class TopicSender {
         scheduleTick();
         long now = context.clock().monotonicNanos();
         if (route != null) {
-            ordered.update(route, now);
-            tied.update(route, now);
+            mapKeys(route, now);
             if (!creation.topicExists() || route.writable().isEmpty()) {
                 context.routes().refresh(wireTopic);
             }
@@ -400,6 +410,10 @@ final class TopicSender {
                 : "its broker is down or too slow; check it with 'pharos doctor', or raise sendTimeout";
         if (route.writable().isEmpty()) {
             reason = "the topic has no writable queue; 'pharos explain " + wireTopic + "' says why";
+        }
+        for (Map.Entry<String, Integer> reserved :
+                route.source().reservedQueues().entrySet()) {
+            reason += reserved.getValue() > 0 ? "; " + KeyLayout.remedy(reserved.getKey()) : "";
         }
         return new UnavailableException(
                 "a message to topic [" + wireTopic + "] was not acknowledged within "

@@ -273,6 +273,26 @@ class ProducerSimulationTest {
         assertThat(brokerOf(waiting)).isEqualTo("c");
     }
 
+    @Test
+    void producerThatStartsDuringAnOutageMovesNoKeyUntilTheGroupIsRemoved() {
+        Message keyed = PLAIN.withOrderingKey("0");
+        cluster.brokers = call -> call.respond(STORED);
+        cluster.route(Map.of("b", 6), Map.of("a", 1));
+        assertThat(brokerOf(send(PLAIN))).isEqualTo("b");
+        assertThat(brokerOf(send(PLAIN.withOrderingKey("1")))).isEqualTo("b");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            CompletableFuture<SendReceipt> refused = send(keyed);
+            cluster.advanceMillis(130_000);
+            assertThatThrownBy(() -> brokerOf(refused)).hasMessageContaining("pharos broker remove a");
+        }
+
+        CompletableFuture<SendReceipt> waiting = send(keyed);
+        cluster.route(Map.of("b", 6), Map.of("a", 0));
+        cluster.advanceMillis(0);
+
+        assertThat(brokerOf(waiting)).isEqualTo("b");
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void orderSurvivesRandomFailuresAndRouteChanges(long seed) {

@@ -116,10 +116,12 @@ final class Brokers {
 
     private static String masterOf(Optional<TopicRoute> route, String brokerName, String topic) {
         return route.flatMap(known -> masterOf(known, brokerName))
-                .orElseThrow(() -> new ApiException(
-                        Code.INTERNAL_SERVER_ERROR,
-                        "the route of topic[" + Quoted.bounded(topic) + "] has no master of broker["
-                                + Quoted.bounded(brokerName) + "]; try again when that broker is back"));
+                .orElseThrow(
+                        () -> new ApiException(
+                                Code.INTERNAL_SERVER_ERROR,
+                                "the route of topic[" + Quoted.bounded(topic) + "] has no master of broker["
+                                        + Quoted.bounded(brokerName)
+                                        + "]; try again when that broker is back, or run 'pharos broker remove' if it is gone for good"));
     }
 
     static Optional<String> masterOf(TopicRoute route, String brokerName) {

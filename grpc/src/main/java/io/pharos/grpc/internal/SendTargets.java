@@ -7,18 +7,18 @@ import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.google.common.hash.Hashing;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.protocol.route.TopicRoute;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the broker and queue of each message that a producer sends. Thread-safe. */
@@ -72,8 +72,7 @@ final class SendTargets {
 
     /** Remembers the brokers of a route that a client has asked for, in case one is gone by its first send. */
     void routeQueried(String topic, TopicRoute route, Set<String> excluded) {
-        List<QueueData> unused =
-                layouts.get(topic).update(route, excluded, false, core.clock().monotonicNanos());
+        layouts.get(topic).update(route, excluded, false, core.clock().monotonicNanos());
     }
 
     /**
@@ -133,20 +132,21 @@ final class SendTargets {
             return List.of();
         }
         TopicRoute route = candidates.route.get();
-        List<QueueData> layout = layouts.get(candidates.topic)
+        SortedMap<String, Integer> layout = layouts.get(candidates.topic)
                 .update(
                         route,
                         candidates.excluded,
                         message.type() == MessageType.LITE,
                         core.clock().monotonicNanos());
         // After a restart, this broker serves before the name servers list it.
-        boolean isUnlisted = Stream.concat(route.queues().stream(), layout.stream())
-                .noneMatch(queues -> queues.brokerName().equals(ownName));
-        return ownQueues != null && isUnlisted && (ownQueues.permission() & Permission.WRITE) != 0
-                ? Stream.concat(layout.stream(), Stream.of(ownQueues))
-                        .sorted(Comparator.comparing(QueueData::brokerName))
-                        .toList()
-                : layout;
+        boolean isUnlisted =
+                route.queues().stream().noneMatch(queues -> queues.brokerName().equals(ownName));
+        if (ownQueues != null && isUnlisted) {
+            layout.putIfAbsent(ownName, KeyLayout.writable(ownQueues));
+        }
+        return layout.entrySet().stream()
+                .map(group -> new QueueData(group.getKey(), 0, group.getValue(), Permission.WRITE, 0))
+                .toList();
     }
 
     private static List<QueueData> writable(Candidates candidates) {

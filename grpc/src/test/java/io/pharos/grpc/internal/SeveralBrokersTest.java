@@ -36,6 +36,8 @@ import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetProducerConnectionList;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
@@ -264,7 +266,7 @@ class SeveralBrokersTest {
     }
 
     @Test
-    void messageGroupsWaitForARestartingBrokerAndMoveAfterTwoMinutes() throws Exception {
+    void messageGroupsStayWithAStoppedBrokerUntilItIsRemoved() throws Exception {
         start();
         Channel client = a.connect("client");
         assertThat(countAccepted(client)).isEqualTo(40);
@@ -275,7 +277,12 @@ class SeveralBrokersTest {
 
         assertThat(countAccepted(client)).isEqualTo(own).isBetween(1L, 39L);
         assertThat(stored(a)).isEqualTo(2 * own);
-        clock.skip(121_000);
+        // The front end has forgotten its layout by then, like one that has just started.
+        clock.skip(Duration.ofMinutes(11).toMillis());
+        assertThat(countAccepted(client)).isEqualTo(own);
+
+        a.remoting(names.address(), new ChangeBrokerRoster("b", RosterEntry.State.RETIRED, null));
+        clock.skip(31_000);
         assertThat(countAccepted(client)).isEqualTo(40);
     }
 

@@ -18,6 +18,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.nio.ByteBuffer;
@@ -48,6 +49,7 @@ public final class Fellows {
     private final SecureRandom random = new SecureRandom();
     private final FenceStore store;
     private final Routes routes;
+    private final AbsentGroupExchange absentGroups;
     private final Clock clock;
     private final Executor executor;
     private volatile RosterStore roster;
@@ -80,6 +82,7 @@ public final class Fellows {
         this.credential = credential;
         this.store = store;
         this.routes = routes;
+        absentGroups = new AbsentGroupExchange(routes);
         this.clock = clock;
         this.executor = executor;
         roster = RosterStore.inMemory(clock);
@@ -107,7 +110,8 @@ public final class Fellows {
             if (peer.tryStartPoll(clock.monotonicNanos())) {
                 Credential signer = credential == null ? null : credential.get();
                 GetDecisions poll = new GetDecisions(signer == null ? null : newNonce());
-                Request request = signer == null ? poll : new SignedRequest(poll, signer);
+                Request query = absentGroups.withQuery(poll, roster.groups());
+                Request request = signer == null ? query : new SignedRequest(query, signer);
                 CompletableFuture<Command> unused = transport
                         .ask(peer.address(), request)
                         .whenCompleteAsync(
@@ -117,7 +121,7 @@ public final class Fellows {
                                     } else if (signer != null && !isSigned(response, poll, signer)) {
                                         peer.unsigned(response);
                                     } else {
-                                        peer.onResponse(response, seen(), roster, clock.monotonicNanos());
+                                        peer.onResponse(response, seen(), roster, absentGroups, clock.monotonicNanos());
                                     }
                                 },
                                 executor);
@@ -127,6 +131,11 @@ public final class Fellows {
 
     /** Builds the response to a peer's poll. */
     public Reply answer(GetDecisions request) {
+        return answer(request, ExtFields.EMPTY);
+    }
+
+    /** As {@link #answer(GetDecisions)}, with all fields of the request. Not part of the public API. */
+    public Reply answer(GetDecisions request, ExtFields requestFields) {
         byte[] body = new FellowNews(store.node(), clock.wallMillis(), store.all(), seen()).encode();
         ExtFields.Builder all = ExtFields.builder();
         GetDecisions.Answer.to(request).toExt().forEach(all::put);
@@ -136,7 +145,8 @@ public final class Fellows {
                     BrokerRoster.PEER_FIELD,
                     new String(new BrokerRoster(groups, List.of()).encode(), StandardCharsets.UTF_8));
         }
-        ExtFields fields = all.build();
+        ExtFields fields = all.put(AbsentGroup.PEER_FIELD, absentGroups.respond(requestFields))
+                .build();
         return Reply.ok(
                 credential == null ? fields : Signatures.signed(fields, ByteBuffer.wrap(body), credential.get()), body);
     }

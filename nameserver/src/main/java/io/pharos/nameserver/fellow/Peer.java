@@ -135,7 +135,12 @@ final class Peer {
      *
      * @param here the brokers that this name server sees; null if there are too many to list
      */
-    void onResponse(Command response, @Nullable List<SeenBroker> here, RosterStore roster, long nowNanos) {
+    void onResponse(
+            Command response,
+            @Nullable List<SeenBroker> here,
+            RosterStore roster,
+            AbsentGroupExchange absentGroups,
+            long nowNanos) {
         pending = false;
         if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
             backoffUntilNanos = nowNanos + BACKOFF.toNanos();
@@ -143,11 +148,16 @@ final class Peer {
         } else if (response.code() != ResponseCode.SUCCESS) {
             setState(PeerState.REFUSING, "code " + response.code() + " " + response.remark());
         } else {
-            accept(response, here, roster, nowNanos);
+            accept(response, here, roster, absentGroups, nowNanos);
         }
     }
 
-    private void accept(Command response, @Nullable List<SeenBroker> here, RosterStore roster, long nowNanos) {
+    private void accept(
+            Command response,
+            @Nullable List<SeenBroker> here,
+            RosterStore roster,
+            AbsentGroupExchange absentGroups,
+            long nowNanos) {
         try {
             FellowNews peerState = FellowNews.decode(response.body());
             if (peerState.node().equals(store.node())) {
@@ -164,6 +174,7 @@ final class Peer {
                 roster.merge(BrokerRoster.decode(StandardCharsets.UTF_8.encode(groups))
                         .groups());
             }
+            absentGroups.accept(response.ext());
             lastResponseNanos = nowNanos;
             setState(PeerState.ANSWERING, "");
             compareBrokers(here, peerState.brokers());

@@ -195,7 +195,7 @@ public final class NameServerRequestTable {
                         answering((request, on) -> query.unitTopics(UnitFilter.SUBSCRIBED_NOT_UNIT)))
                 .on(admin, GetBrokerRoster.SPEC, answering((request, on) -> membership.list()))
                 .on(admin, ListFences.SPEC, answering((request, on) -> fences.list()))
-                .on(admin, GetDecisions.SPEC, answering((request, on) -> peers.decisions(request)))
+                .on(admin, GetDecisions.SPEC, answering(peers::decisions))
                 .on(admin, GetDivergence.SPEC, answering((request, on) -> peers.divergence()))
                 .on(admin, ExplainRoute.SPEC, answering((request, on) -> explain.explain(request)))
                 .on(admin, GetKvListByNamespace.SPEC, answering((request, on) -> store.list(request)))

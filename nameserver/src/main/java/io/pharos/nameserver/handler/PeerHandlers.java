@@ -3,6 +3,7 @@ package io.pharos.nameserver.handler;
 import io.pharos.nameserver.fellow.Fellows;
 import io.pharos.protocol.extension.GetDecisions;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.remoting.Exchange;
 
 /** Handles requests from and about peer name servers. */
 final class PeerHandlers {
@@ -12,8 +13,8 @@ final class PeerHandlers {
         this.peers = peers;
     }
 
-    Reply decisions(GetDecisions request) {
-        return peers.answer(request);
+    Reply decisions(GetDecisions request, Exchange exchange) {
+        return peers.answer(request, exchange.command().ext());
     }
 
     Reply divergence() {

@@ -95,6 +95,7 @@ public final class Membership {
                         Who.of(exchange),
                         describe(before),
                         roster.find(before.name()).map(Membership::describe).orElse("")));
+        routes.rosterChanged().toCompletableFuture().join();
         try {
             roster.save();
             return Reply.OK;

@@ -31,7 +31,8 @@ public record NetworkRoutes(RouteSource source, AddressAliases aliases) implemen
                 route.queues(),
                 route.filterServers(),
                 route.orderTopicConf(),
-                route.mappings());
+                route.mappings(),
+                route.reservedQueues());
         return Reply.ok(
                 reply.ext(),
                 RouteCodec.encode(translated, query.strict() ? JsonDialect.STANDARD : JsonDialect.UNQUOTED_KEYS));

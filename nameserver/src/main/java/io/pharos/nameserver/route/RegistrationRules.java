@@ -98,6 +98,7 @@ final class RegistrationRules {
             }
         }
         state.publish(next, topics, joins ? topics.names() : changed);
+        state.reservations().registered(identity, registration, topics, nowNanos);
         boolean sameMembers = current != null && current.members().equals(next.members());
         if (!sameMembers) {
             state.forgetBodies(next);

@@ -81,7 +81,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
     }
 
     /** Builds the route for the response. */
-    TopicRoute route() {
+    TopicRoute route(Map<String, Integer> reservedQueues) {
         List<BrokerData> brokers = new ArrayList<>(parts.size());
         List<QueueData> queues = new ArrayList<>(parts.size());
         Map<String, List<String>> filters = new HashMap<>();
@@ -98,7 +98,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
                 }
             }
         }
-        return new TopicRoute(brokers, queues, filters, topic.orderConf(), mappings());
+        return new TopicRoute(brokers, queues, filters, topic.orderConf(), mappings(), reservedQueues);
     }
 
     private @Nullable Map<String, QueueMapping> mappings() {

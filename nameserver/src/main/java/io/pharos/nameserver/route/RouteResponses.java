@@ -22,6 +22,7 @@ final class RouteResponses {
     private final String run;
     private final RouteEncoder encoder;
     private final MissingTopicDiagnoser diagnoser;
+    private final QueueReservations reservations;
     private final ResponseCache<String, CachedResponse> strict;
     private final ResponseCache<String, CachedResponse> lenient;
     private final ResponseCache<ZoneKey, CachedResponse> zoned;
@@ -32,7 +33,13 @@ final class RouteResponses {
      * @param run the id of this run of the name server, used in revisions
      * @param diagnoser explains why a topic has no route
      */
-    RouteResponses(String run, RouteEncoder encoder, MissingTopicDiagnoser diagnoser, long maxBytes) {
+    RouteResponses(
+            String run,
+            RouteEncoder encoder,
+            MissingTopicDiagnoser diagnoser,
+            QueueReservations reservations,
+            long maxBytes) {
+        this.reservations = reservations;
         this.run = run;
         this.encoder = encoder;
         this.diagnoser = diagnoser;
@@ -92,7 +99,8 @@ final class RouteResponses {
             if (revision.equals(knownRevision)) {
                 return unchanged(ext);
             }
-            byte[] body = encoder.encode(RouteDecision.of(topic, query.zone()).route(), query.strict());
+            RouteDecision decision = RouteDecision.of(topic, query.zone());
+            byte[] body = encoder.encode(decision.route(reservations.of(decision)), query.strict());
             known = new CachedResponse(topic, revision, Reply.ok(ext, body), body.length);
             cache.offer(key, known);
         }

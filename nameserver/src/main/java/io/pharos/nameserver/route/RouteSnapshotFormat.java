@@ -2,6 +2,7 @@ package io.pharos.nameserver.route;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.QueueMapping;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +20,8 @@ import java.util.Map;
  *             "members":[{"id":0,"address":"h:1","ha":"h:2","filters":[]}]}],
  *  "topics":{"orders":[[group index, read queues, write queues, permission, system flag], ...]},
  *  "mappings":[{"topic":"st","group":0,"scope":"__global__","total":2,"host":"b","epoch":1,"dirty":false,
- *               "ids":[logical, physical, ...]}]}
+ *               "ids":[logical, physical, ...]}],
+ *  "absent":[{"cluster":"c","broker":"d","topics":{"orders":writable queues}}]}
  * </pre>
  *
  * <p>A member that is absent is null. Readers refuse another version.
@@ -33,7 +35,7 @@ final class RouteSnapshotFormat {
     private RouteSnapshotFormat() {}
 
     /** Encodes the published state while it may change. Each single topic and group is consistent. */
-    static byte[] write(RouteView view, int capacity) {
+    static byte[] write(RouteView view, QueueReservations reservations, int capacity) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(capacity);
         try (JsonGenerator json = JSON.createGenerator(bytes)) {
             json.writeStartObject();
@@ -48,11 +50,23 @@ final class RouteSnapshotFormat {
             json.writeEndArray();
             writeTopics(json, view, index);
             writeMappings(json, view, index);
+            // Last, so that a group that leaves meanwhile is in one of the two lists.
+            writeAbsent(json, reservations.all());
             json.writeEndObject();
         } catch (IOException impossible) {
             throw new IllegalStateException("writing to memory failed", impossible);
         }
         return bytes.toByteArray();
+    }
+
+    private static void writeAbsent(JsonGenerator json, List<AbsentGroup> groups) throws IOException {
+        if (!groups.isEmpty()) {
+            json.writeArrayFieldStart("absent");
+            for (AbsentGroup group : groups) {
+                group.write(json);
+            }
+            json.writeEndArray();
+        }
     }
 
     private static void writeGroup(JsonGenerator json, Group group) throws IOException {

@@ -3,6 +3,8 @@ package io.pharos.nameserver.route;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.QueueMapping;
 import java.io.IOException;
@@ -18,6 +20,7 @@ final class RouteSnapshotReader {
 
     private final JsonParser json;
     private final List<RestoredGroup> groups = new ArrayList<>();
+    private final List<AbsentGroup> absent = new ArrayList<>();
 
     private RouteSnapshotReader(JsonParser json) {
         this.json = json;
@@ -28,13 +31,13 @@ final class RouteSnapshotReader {
      *
      * @throws IOException if the content is not a snapshot of this version; the message says where and why
      */
-    static List<RestoredGroup> read(byte[] content) throws IOException {
+    static RouteSnapshot read(byte[] content) throws IOException {
         try (JsonParser json = JSON.createParser(content)) {
             return new RouteSnapshotReader(json).readAll();
         }
     }
 
-    private List<RestoredGroup> readAll() throws IOException {
+    private RouteSnapshot readAll() throws IOException {
         expect(json.nextToken(), JsonToken.START_OBJECT);
         String format = "";
         int version = 0;
@@ -47,11 +50,12 @@ final class RouteSnapshotReader {
                 case "groups" -> readGroups(format, version);
                 case "topics" -> readTopics();
                 case "mappings" -> readMappings();
+                case "absent" -> readAbsent();
                 default -> json.skipChildren();
             }
         }
         check(format, version);
-        return groups;
+        return new RouteSnapshot(groups, absent);
     }
 
     private static void check(String format, int version) throws IOException {
@@ -169,6 +173,17 @@ final class RouteSnapshotReader {
             }
             String name = present(topic, "topic");
             group(group).mappings().put(name, new QueueMapping(name, scope, total, host, epoch, dirty, ids));
+        }
+    }
+
+    private void readAbsent() throws IOException {
+        expect(json.currentToken(), JsonToken.START_ARRAY);
+        while (json.nextToken() == JsonToken.START_OBJECT) {
+            try {
+                absent.add(AbsentGroup.read(json));
+            } catch (RequestFailed malformed) {
+                throw new IOException(malformed.remark() + " at " + json.currentLocation(), malformed);
+            }
         }
     }
 

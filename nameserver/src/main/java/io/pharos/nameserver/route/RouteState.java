@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The data of the route state machine and the operations that its rules share. Owned by the route writer, except for
- * what {@link #view()} and {@link #live()} publish.
+ * what {@link #view()}, {@link #live()} and {@link #reservations()} publish.
  */
 final class RouteState {
     static final long MASTER = 0;
@@ -19,6 +19,7 @@ final class RouteState {
     private static final Logger LOG = LoggerFactory.getLogger(RouteState.class);
 
     private final RouteView view = new RouteView();
+    private final QueueReservations reservations = new QueueReservations(view);
     private final LiveBrokers live = new LiveBrokers();
     private final Map<String, RegisteredTopics> topicsByGroup = new HashMap<>();
     private final BodyCacheQuota bodies;
@@ -44,6 +45,10 @@ final class RouteState {
 
     LiveBrokers live() {
         return live;
+    }
+
+    QueueReservations reservations() {
+        return reservations;
     }
 
     RouteLog log() {
@@ -79,6 +84,7 @@ final class RouteState {
     void setFences(Fences next) {
         fences = next;
         view.fence(next.topics());
+        reservations.fence(next);
     }
 
     /** Returns the topics that a group has registered, which may be none. */
@@ -130,6 +136,7 @@ final class RouteState {
         Group smaller = group.withoutMember(identity.address());
         RegisteredTopics topics = mutableTopicsOf(group.name());
         if (smaller.members().isEmpty()) {
+            reservations.left(group, topics, nowNanos);
             view.removeGroup(group.name());
             topicsByGroup.remove(group.name());
             view.departures().left(new TopicRemoval.Group(group.name(), topics.size(), reason, nowNanos));

@@ -44,6 +44,10 @@ final class RouteTable {
         return state.live();
     }
 
+    QueueReservations reservations() {
+        return state.reservations();
+    }
+
     /** Sets the monotonic time of the following events. */
     void at(long nowNanos) {
         state.at(nowNanos);
@@ -101,6 +105,7 @@ final class RouteTable {
     /** Checks for unresponsive brokers; see {@link BrokerFailureDetector#scan}. */
     void scan(long nowNanos, Duration period) {
         liveness.scan(nowNanos, period);
+        state.reservations().followRoster(nowNanos);
     }
 
     /** Whether this server assumes that it is isolated. Thread-safe. */
@@ -137,6 +142,7 @@ final class RouteTable {
      * @return names of the brokers that had it
      */
     List<String> deleteTopic(String topic, @Nullable String cluster) {
+        state.reservations().topicDeleted(topic, cluster);
         Topic known = state.view().topic(topic);
         if (known == null) {
             return List.of();
@@ -191,11 +197,11 @@ final class RouteTable {
     }
 
     /** Loads the content of the route snapshot. The table must be empty. */
-    void restore(List<RestoredGroup> groups, long nowNanos, Duration timeout) {
+    void restore(RouteSnapshot snapshot, long nowNanos, Duration timeout) {
         if (!state.view().groups().isEmpty()) {
             throw new IllegalStateException("routes are restored before the first registration only");
         }
-        for (RestoredGroup restored : groups) {
+        for (RestoredGroup restored : snapshot.groups()) {
             Group group = new Group(
                     restored.cluster(),
                     restored.brokerName(),
@@ -212,6 +218,7 @@ final class RouteTable {
                     .forEach((topic, mapping) -> topics.putMapping(state.view().canonical(topic), mapping));
             state.publish(group, topics, topics.names());
         }
+        snapshot.absent().forEach(absent -> state.reservations().adopt(absent, nowNanos));
         if (state.quota().isExceeded()) {
             LOG.warn(
                     "restored routes leave no room for further topics and brokers bytes=[{}] remedy=[raise PHAROS_HEAP]",

@@ -130,6 +130,21 @@ final class RouteView {
         }
     }
 
+    /** Writer only: gives topics a new revision, because their reserved queues have changed. */
+    void republish(Collection<String> names) {
+        for (String name : names) {
+            Topic topic = topics.get(name);
+            if (topic != null) {
+                topics.put(topic.name(), topic.under(nextRevision(), topic.acting(), topic.orderConf(), topic.fence()));
+                listener.accept(topic.name());
+            }
+        }
+        if (!names.isEmpty()) {
+            // The route snapshot has also the topics that only absent groups have.
+            nextRevision();
+        }
+    }
+
     /** Writer only: applies settings. Topics whose response changes get a new revision. */
     void configure(boolean newActing, Map<String, String> newOrderConf) {
         if (acting == newActing && orderConf.equals(newOrderConf)) {

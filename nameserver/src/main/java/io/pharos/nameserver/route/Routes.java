@@ -6,6 +6,7 @@ import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.KnownBody;
 import io.pharos.protocol.route.QueueData;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +75,7 @@ public final class Routes implements RouteSource {
         this.startedNanos = clock.monotonicNanos();
         this.table = new RouteTable(settings, effects, RouteLog.of(clock), memory, startedNanos);
         this.diagnoser = new MissingTopicDiagnoser(table.view(), table.live(), clock);
-        this.responses = new RouteResponses(run, encoder, diagnoser, memory.answers());
+        this.responses = new RouteResponses(run, encoder, diagnoser, table.reservations(), memory.answers());
         this.lists = new TopicLists(table.view());
     }
 
@@ -181,6 +183,26 @@ public final class Routes implements RouteSource {
     /** Replaces the fences. Affected topics and groups get higher revisions; all others keep theirs. */
     public CompletionStage<@Nullable Void> fence(Fences next) {
         return run(() -> table.fence(next));
+    }
+
+    /** Makes routes reserve the queues of the members that are down. Call it before all events. Not part of the public API. */
+    public void useRoster(Predicate<String> isMember) {
+        table.reservations().useRoster(isMember);
+    }
+
+    /** Applies a change of the roster now, instead of at the next scan. Not part of the public API. */
+    public CompletionStage<@Nullable Void> rosterChanged() {
+        return run(() -> table.reservations().followRoster(clock.monotonicNanos()));
+    }
+
+    /** The topics of a member that is down; null if they are unknown. Not part of the public API. */
+    public @Nullable AbsentGroup absent(String brokerName) {
+        return table.reservations().find(brokerName);
+    }
+
+    /** Adopts what a peer knows of a member that is down. Not part of the public API. */
+    public CompletionStage<@Nullable Void> adopt(AbsentGroup absent) {
+        return run(() -> table.reservations().adopt(absent, clock.monotonicNanos()));
     }
 
     /** Number of topics that a broker group has, when all events before this one have been applied. */
@@ -392,16 +414,16 @@ public final class Routes implements RouteSource {
     }
 
     /** Adds restored groups, which must register within the timeout. */
-    CompletionStage<@Nullable Void> restore(List<RestoredGroup> groups, Duration timeout) {
+    CompletionStage<@Nullable Void> restore(RouteSnapshot snapshot, Duration timeout) {
         return run(() -> {
-            table.restore(groups, clock.monotonicNanos(), timeout);
-            restoredFromSnapshot = !groups.isEmpty();
+            table.restore(snapshot, clock.monotonicNanos(), timeout);
+            restoredFromSnapshot = !snapshot.groups().isEmpty();
         });
     }
 
     /** Encodes the published routes as a snapshot. {@code capacity} is the expected size in bytes. */
     byte[] copy(int capacity) {
-        return RouteSnapshotFormat.write(table.view(), capacity);
+        return RouteSnapshotFormat.write(table.view(), table.reservations(), capacity);
     }
 
     private boolean isReady(Topic topic) {

@@ -4,7 +4,6 @@ import io.pharos.base.Clock;
 import io.pharos.base.GenerationalFile;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -67,13 +66,13 @@ public final class WarmCopy {
                 LOG.info("no route snapshot file=[{}]", file.path());
                 return;
             }
-            List<RestoredGroup> groups = RouteSnapshotReader.read(content);
-            routes.restore(groups, timeout).toCompletableFuture().join();
+            RouteSnapshot snapshot = RouteSnapshotReader.read(content);
+            routes.restore(snapshot, timeout).toCompletableFuture().join();
             currentAtNanos = clock.monotonicNanos();
             LOG.info(
                     "routes restored file=[{}] groups=[{}] topics=[{}] patienceSeconds=[{}]",
                     file.path(),
-                    groups.size(),
+                    snapshot.groups().size(),
                     routes.topicCount(),
                     timeout.toSeconds());
         } catch (IOException failure) {

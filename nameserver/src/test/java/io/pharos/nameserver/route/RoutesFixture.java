@@ -233,6 +233,9 @@ final class RoutesFixture implements RouteEffects {
         if (route.orderTopicConf() != null) {
             text.append(" order ").append(route.orderTopicConf());
         }
+        if (!route.reservedQueues().isEmpty()) {
+            text.append(" reserved ").append(new TreeMap<>(route.reservedQueues()));
+        }
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -195,7 +195,7 @@ class WarmCopyTest {
     void truncatedSnapshotIsRejected() throws IOException {
         before.register(a, mapped(topics(1, "orders", "st"), "a", "st"), 1);
         byte[] whole = before.routes.copy(64);
-        assertThat(RouteSnapshotReader.read(whole)).hasSize(1);
+        assertThat(RouteSnapshotReader.read(whole).groups()).hasSize(1);
         for (int length = 0; length < whole.length - 1; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
             assertThatThrownBy(() -> RouteSnapshotReader.read(cut)).isInstanceOf(IOException.class);

@@ -33,7 +33,12 @@ public final class RouteCodec {
         Members members = new Members();
         Json.object(WHAT, json, members::read);
         return new TopicRoute(
-                members.brokers, members.queues, members.filterServers, members.orderTopicConf, members.mappings);
+                members.brokers,
+                members.queues,
+                members.filterServers,
+                members.orderTopicConf,
+                members.mappings,
+                members.reserved);
     }
 
     private static void write(JsonGenerator json, TopicRoute route, JsonDialect dialect) throws IOException {
@@ -66,6 +71,13 @@ public final class RouteCodec {
             json.writeEndObject();
         }
         json.writeEndArray();
+        if (!route.reservedQueues().isEmpty()) {
+            json.writeObjectFieldStart("reservedQueues");
+            for (Map.Entry<String, Integer> reserved : new TreeMap<>(route.reservedQueues()).entrySet()) {
+                json.writeNumberField(reserved.getKey(), reserved.getValue());
+            }
+            json.writeEndObject();
+        }
         if (route.mappings() != null) {
             json.writeObjectFieldStart("topicQueueMappingByBroker");
             for (Map.Entry<String, QueueMapping> mapping : new TreeMap<>(route.mappings()).entrySet()) {
@@ -100,6 +112,7 @@ public final class RouteCodec {
         private final List<BrokerData> brokers = new ArrayList<>();
         private final List<QueueData> queues = new ArrayList<>();
         private final Map<String, List<String>> filterServers = new TreeMap<>();
+        private final Map<String, Integer> reserved = new TreeMap<>();
         private @Nullable String orderTopicConf;
         private @Nullable Map<String, QueueMapping> mappings;
 
@@ -113,6 +126,8 @@ public final class RouteCodec {
                         Json.list(WHAT, value, server -> servers.add(String.valueOf(Json.text(server))));
                         filterServers.put(address, servers);
                     });
+                case "reservedQueues" ->
+                    Json.object(WHAT, json, (broker, value) -> reserved.put(broker, Json.integer(WHAT, value)));
                 case "orderTopicConf" -> orderTopicConf = Json.text(json);
                 case "topicQueueMappingByBroker" -> mappings = mappings(json);
                 default -> json.skipChildren();

@@ -12,17 +12,31 @@ import org.jspecify.annotations.Nullable;
  * @param filterServers broker address to filter-server addresses; usually empty
  * @param orderTopicConf {@code broker:queues;broker:queues}, null for none
  * @param mappings broker name to static mapping; null when the topic is not static
+ * @param reservedQueues an extension: by broker name, the number of queues that keep their ordering keys although the group is
+ *     absent, unresponsive or without a master; 0 if such a group has given up its keys
  */
 public record TopicRoute(
         List<BrokerData> brokers,
         List<QueueData> queues,
         Map<String, List<String>> filterServers,
         @Nullable String orderTopicConf,
-        @Nullable Map<String, QueueMapping> mappings) {
+        @Nullable Map<String, QueueMapping> mappings,
+        Map<String, Integer> reservedQueues) {
     public TopicRoute {
         brokers = List.copyOf(brokers);
         queues = List.copyOf(queues);
         filterServers = Map.copyOf(filterServers);
         mappings = mappings == null ? null : Map.copyOf(mappings);
+        reservedQueues = Map.copyOf(reservedQueues);
+    }
+
+    /** A route without reserved queues. */
+    public TopicRoute(
+            List<BrokerData> brokers,
+            List<QueueData> queues,
+            Map<String, List<String>> filterServers,
+            @Nullable String orderTopicConf,
+            @Nullable Map<String, QueueMapping> mappings) {
+        this(brokers, queues, filterServers, orderTopicConf, mappings, Map.of());
     }
 }

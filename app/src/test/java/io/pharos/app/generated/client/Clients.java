@@ -46,8 +46,8 @@ public final class Clients implements AutoCloseable {
         this.cluster = cluster;
         this.model = model;
         this.wire = wire;
-        java = new JavaClient(cluster, this::route);
-        grpc = new GrpcClient(cluster, this::route);
+        java = new JavaClient(cluster, this::route, this::keyLayout);
+        grpc = new GrpcClient(cluster, this::keyLayout);
     }
 
     public void use(Kind next) {
@@ -56,11 +56,17 @@ public final class Clients implements AutoCloseable {
 
     /** The queues that clients find, in their order. */
     public List<QueueRef> route(String name) {
+        return keyLayout(name).stream()
+                .filter(queue -> cluster.running().contains(queue.broker()))
+                .toList();
+    }
+
+    /** The queues over which keys are spread, in their order. A broker group that is down keeps its share. */
+    public List<QueueRef> keyLayout(String name) {
         Topic topic = model.topic(name);
         return topic.queues().stream()
                 .filter(topic::isRouted)
                 .map(Queue::ref)
-                .filter(queue -> cluster.running().contains(queue.broker()))
                 .sorted(Comparator.comparing(QueueRef::broker))
                 .toList();
     }
@@ -94,7 +100,7 @@ public final class Clients implements AutoCloseable {
     /** A further client, which stays connected until the caller closes it. */
     public JavaClient newJava() {
         model.topics().forEach(topic -> awaitRoute(topic.name()));
-        return new JavaClient(cluster, this::route);
+        return new JavaClient(cluster, this::route, this::keyLayout);
     }
 
     private void awaitRoute(String topic) {

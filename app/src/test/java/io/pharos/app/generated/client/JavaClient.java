@@ -39,11 +39,13 @@ public final class JavaClient implements Producer, AutoCloseable {
 
     private final Cluster cluster;
     private final Function<String, List<QueueRef>> routes;
+    private final Function<String, List<QueueRef>> keyLayouts;
     private final List<PoppedMessage> popped = new ArrayList<>();
     private PharosClient client;
     private io.pharos.client.producer.Producer producer;
 
-    JavaClient(Cluster cluster, Function<String, List<QueueRef>> routes) {
+    JavaClient(Cluster cluster, Function<String, List<QueueRef>> routes, Function<String, List<QueueRef>> keyLayouts) {
+        this.keyLayouts = keyLayouts;
         this.cluster = cluster;
         this.routes = routes;
     }
@@ -72,7 +74,7 @@ public final class JavaClient implements Producer, AutoCloseable {
     @Override
     public Send.Receipt send(Send send, long now) {
         Message content = send.messages().get(0);
-        List<QueueRef> route = routes.apply(send.queue().topic());
+        List<QueueRef> route = keyLayouts.apply(send.queue().topic());
         String orderingKey = IntStream.iterate(0, key -> key + 1)
                 .mapToObj(Integer::toString)
                 .filter(key -> route.get(key.hashCode() % route.size()).equals(send.queue()))
