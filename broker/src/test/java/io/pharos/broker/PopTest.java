@@ -28,16 +28,19 @@ import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -273,6 +276,37 @@ class PopTest {
         assertThat(stats.inFlight()).isEqualTo(1);
         ack(all.get(1));
         await().until(() -> committed() == 4);
+    }
+
+    @Test
+    void bulkPopExceedsTheStoresReadsAndSurvivesARestart() throws Exception {
+        String[] bodies = IntStream.range(0, 80).mapToObj(Integer::toString).toArray(String[]::new);
+        send(bodies);
+
+        List<Received> first = received(rig.ask(broker, new BulkPop(request(LONG, LONG), 70)));
+        assertThat(first).extracting(Received::body).containsExactly(Arrays.copyOf(bodies, 70));
+        broker.close();
+        broker = startBroker();
+
+        assertThat(ack(first.get(69)).code()).isZero();
+        assertThat(received(rig.ask(broker, new BulkPop(request(LONG, LONG), Integer.MAX_VALUE))))
+                .extracting(Received::body)
+                .containsExactly(Arrays.copyOfRange(bodies, 70, 80));
+        assertThat(rig.ask(broker, new BulkPop(request(LONG, 0), 0)).remark()).contains("pharosMaxMessages");
+    }
+
+    @Test
+    void newMessagesOfABulkPopDoNotOvertakeDueRetries() throws Exception {
+        send(IntStream.range(0, 45).mapToObj(Integer::toString).toArray(String[]::new));
+        for (Received message : received(rig.ask(broker, new BulkPop(request(LONG, LONG), 40)))) {
+            assertThat(change(message, 0).code()).isZero();
+        }
+
+        BulkPop all = new BulkPop(request(LONG, LONG), 100);
+        assertThat(received(rig.ask(broker, all))).hasSize(32).allMatch(message -> message.retries == 1);
+        assertThat(received(rig.ask(broker, all)))
+                .extracting(Received::retries)
+                .containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 0, 0, 0, 0, 0);
     }
 
     @Test

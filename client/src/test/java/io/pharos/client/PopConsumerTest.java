@@ -14,6 +14,7 @@ import io.pharos.client.error.TopicNotFoundException;
 import io.pharos.client.message.Message;
 import io.pharos.protocol.broker.PollingInfo;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,55 @@ class PopConsumerTest extends ClusterFixture {
         send("Latest", 3, 4);
 
         assertThat(texts(builder.startPopping().receive(32, TIMEOUT, TIMEOUT))).containsExactly("3");
+    }
+
+    @Test
+    void staleReceiptFailsAloneAmongManyAcknowledgements() {
+        send(cluster.topic("Many", 1), 0, 100);
+        PopConsumer consumer = client.consumer("many").subscribe("Many").startPopping();
+        List<PoppedMessage> held = receive(consumer, 100);
+        assertThat(texts(held)).isEqualTo(numbers(0, 100));
+        consumer.changeInvisibleTime(held.get(50), Duration.ZERO);
+        PoppedMessage again = consumer.receive(1, TIMEOUT, TIMEOUT).get(0);
+
+        List<CompletableFuture<Void>> results =
+                held.stream().map(consumer::ackAsync).toList();
+
+        for (int i = 0; i < results.size(); i++) {
+            if (i == 50) {
+                assertThat(results.get(i))
+                        .failsWithin(TIMEOUT)
+                        .withThrowableThat()
+                        .withMessageContaining("delivered again");
+            } else {
+                assertThat(results.get(i)).succeedsWithin(TIMEOUT);
+            }
+        }
+        await().until(() -> cluster.offset("many", "Many") == 50);
+        consumer.ack(again);
+        await().until(() -> cluster.offset("many", "Many") == 100);
+    }
+
+    @Test
+    void closeWaitsForAcknowledgements() {
+        send(cluster.topic("Closing", 1), 0, 100);
+        PopConsumer consumer = client.consumer("closing").subscribe("Closing").startPopping();
+        List<CompletableFuture<Void>> results =
+                receive(consumer, 100).stream().map(consumer::ackAsync).toList();
+
+        consumer.close();
+
+        assertThat(results).allSatisfy(result -> assertThat(result).isCompleted());
+        await().until(() -> cluster.offset("closing", "Closing") == 100);
+    }
+
+    private static List<PoppedMessage> receive(PopConsumer consumer, int count) {
+        List<PoppedMessage> all = new ArrayList<>();
+        while (all.size() < count) {
+            assertThat(all.addAll(consumer.receive(1_000, TIMEOUT.multipliedBy(10), TIMEOUT)))
+                    .isTrue();
+        }
+        return all;
     }
 
     @Test

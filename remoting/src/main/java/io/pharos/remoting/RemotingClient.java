@@ -178,6 +178,11 @@ public final class RemotingClient implements AutoCloseable {
         return connection(address).thenApply(connection -> connection);
     }
 
+    /** Runs a short task on a network thread. Throws {@link RejectedExecutionException} after {@link #close}. */
+    public void execute(Runnable task) {
+        group.execute(task);
+    }
+
     /** Closes all connections, fails the pending calls and stops the threads. Idempotent. */
     @Override
     public void close() {

@@ -30,7 +30,7 @@ final class Exemptions {
     /** These are gaps. */
     static final Map<String, String> REQUESTS_WITHOUT_A_STEP_YET = Map.ofEntries(
             entry("Other forms of requests that have a step", """
-                    SEND_MESSAGE BATCH_ACK_MESSAGE NOTIFICATION UPDATE_AND_CREATE_TOPIC_LIST
+                    SEND_MESSAGE NOTIFICATION UPDATE_AND_CREATE_TOPIC_LIST
                     UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST REGISTER_TOPIC_IN_NAMESRV
                     """),
             entry("Further views of topics and messages", """

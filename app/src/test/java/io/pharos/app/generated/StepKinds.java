@@ -28,6 +28,7 @@ import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
+import io.pharos.app.generated.step.PopSteps.AcknowledgeAll;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.PopSteps.Postpone;
 import io.pharos.app.generated.step.PopSteps.WhilePopWaits;
@@ -68,6 +69,7 @@ import io.pharos.app.generated.step.ViewSteps.Peek;
 import io.pharos.app.generated.step.ViewSteps.QueryOffset;
 import io.pharos.app.generated.step.ViewSteps.RunDoctor;
 import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.CloneGroupOffset;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
@@ -185,6 +187,9 @@ final class StepKinds {
                 kind(Acknowledge.class, 8, dice -> new Acknowledge(dice.group(), dice.age()), AckMessage.SPEC)
                         .of(POP)
                         .needs(Pop.class),
+                kind(AcknowledgeAll.class, 4, dice -> new AcknowledgeAll(dice.group(), dice.age()), BatchAck.SPEC)
+                        .of(POP)
+                        .needs(Pop.class),
                 kind(
                                 Postpone.class,
                                 6,
@@ -199,7 +204,7 @@ final class StepKinds {
     /** Where the order of the queues is open, the step pops until none is left, so it takes many at once. */
     private static Pop pop(Dice dice) {
         boolean allQueues = dice.chance(45);
-        int max = allQueues && !dice.has(Feature.PRIORITIES) ? 32 : dice.oneOf(1, 3, 32);
+        int max = allQueues && !dice.has(Feature.PRIORITIES) ? dice.oneOf(32, 100) : dice.oneOf(1, 3, 32, 100);
         return new Pop(dice.group(), dice.queue(), allQueues, max, dice.chance(40));
     }
 

@@ -147,7 +147,10 @@ public final class ConsumerBuilder {
         return this;
     }
 
-    /** Memory for fetched, unprocessed messages, divided among the queues. Default 32 MiB. */
+    /**
+     * Memory for fetched, unprocessed messages, divided among the queues. Default 32 MiB. With 1, a listener that pops does
+     * not prefetch.
+     */
     public ConsumerBuilder prefetchBytes(int value) {
         prefetchBytes = Arguments.inRange("prefetchBytes", value, 1, Integer.MAX_VALUE);
         return this;
@@ -207,6 +210,7 @@ public final class ConsumerBuilder {
     /**
      * The listener gets its messages by pop, so that any number of consumers can share a queue. A call has at most 32
      * messages. The retry delay doubles from 10 s to 2 h by default, and the group's {@code retryMaxTimes} applies too.
+     * A listener with short calls prefetches about 100 ms of work, and gives it back when it is paused, closed or blocked.
      *
      * @param invisibleTime after which the messages of a consumer that has crashed are delivered again; a running consumer
      *     renews it

@@ -115,7 +115,7 @@ public final class LiteConsumer implements AutoCloseable {
         return Set.copyOf(names);
     }
 
-    /** As {@link PopConsumer#receive}. Process the messages of one name in the order of the list. */
+    /** As {@link PopConsumer#receive}, for up to 32 messages. Process the messages of one name in the order of the list. */
     public List<PoppedMessage> receive(int maxMessages, Duration invisibleTime, Duration wait) {
         return pops.receive(maxMessages, invisibleTime, wait);
     }

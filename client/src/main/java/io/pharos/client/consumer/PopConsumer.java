@@ -28,6 +28,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
@@ -76,6 +77,12 @@ public final class PopConsumer implements AutoCloseable {
 
     /** Brokers that have just failed. They are tried last. */
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+    /** Brokers whose last messages came without the extension {@link BulkPop}. */
+    private final Set<String> plainBrokers = ConcurrentHashMap.newKeySet();
+
+    /** By address. */
+    private final Map<String, AckBatcher> acks = new ConcurrentHashMap<>();
 
     /** Why the last pop from a source failed. */
     private final Map<MessageQueue, PharosException> popFailures = new ConcurrentHashMap<>();
@@ -210,13 +217,14 @@ public final class PopConsumer implements AutoCloseable {
     /**
      * Receives messages of one topic and broker.
      *
-     * @param maxMessages 1 to 32
+     * @param maxMessages 1 to 1,000; Apache RocketMQ and Pharos 1.0 deliver at most 32
      * @param invisibleTime for which the caller holds the messages
      * @param wait how long to wait for a message; zero for not at all
      * @return empty if none arrived in time
      */
     public List<PoppedMessage> receive(int maxMessages, Duration invisibleTime, Duration wait) {
-        Arguments.inRange("maxMessages", maxMessages, 1, PopMessage.MAX_MESSAGES);
+        Arguments.inRange(
+                "maxMessages", maxMessages, 1, liteClientId == null ? BulkPop.MAX_MESSAGES : PopMessage.MAX_MESSAGES);
         long invisibleMillis =
                 Arguments.duration("invisibleTime", invisibleTime).toMillis();
         long waitNanos = wait.isZero() ? 0 : Arguments.duration("wait", wait).toNanos();
@@ -264,9 +272,21 @@ public final class PopConsumer implements AutoCloseable {
         Futures.join(ackAsync(message));
     }
 
-    /** As {@link #ack}. The future completes on a network thread, which must not be blocked. */
+    /**
+     * As {@link #ack}. Acknowledgments that are made together share a request, and each has its own result. The future
+     * completes on a network thread, which must not be blocked.
+     */
     public CompletableFuture<Void> ackAsync(PoppedMessage message) {
-        return call(message, deliveryOf(message)).thenAccept(response -> {});
+        if (!message.allowsBatchAck()) {
+            return call(message, deliveryOf(message)).thenAccept(response -> {});
+        }
+        checkOpen();
+        String address = masterOf(message.wireTopic(), message.receipt().brokerName());
+        AckBatcher batcher = acks.get(address);
+        if (batcher == null) {
+            batcher = acks.computeIfAbsent(address, same -> new AckBatcher(context, rpc, settings.group(), address));
+        }
+        return batcher.add(message.wireTopic(), message.receipt());
     }
 
     /**
@@ -301,6 +321,16 @@ public final class PopConsumer implements AutoCloseable {
         return change(message, invisibleTime, false);
     }
 
+    /** Makes a message visible now, without counting its delivery as a retry. */
+    CompletableFuture<Void> giveBack(PoppedMessage message) {
+        return change(message, Duration.ZERO, true);
+    }
+
+    /** False if a broker may count the delivery of a message that is given back. */
+    boolean allowsPrefetch() {
+        return plainBrokers.isEmpty();
+    }
+
     private CompletableFuture<Void> change(PoppedMessage message, Duration invisibleTime, boolean suspend) {
         long millis = invisibleTime.isZero()
                 ? 0
@@ -310,12 +340,18 @@ public final class PopConsumer implements AutoCloseable {
                         ChangeInvisibleTime.Answer.from(response.ext()).renew(message.receipt())));
     }
 
-    /** Messages that were not acknowledged return to the group when their invisible time ends. */
+    /**
+     * Waits up to a request timeout for the acknowledgments that were made. Other messages return to the group when their
+     * invisible time ends.
+     */
     @Override
     public void close() {
         closed = true;
         watches.forEach(Scheduler.Cancellation::cancel);
         routeChanged.complete(null);
+        Futures.all(acks.values().stream().map(AckBatcher::drain).toList())
+                .completeOnTimeout(null, context.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                .join();
         rpc.close();
         context.children().remove(this);
     }
@@ -340,25 +376,16 @@ public final class PopConsumer implements AutoCloseable {
         String address = masterOf(source.topic(), source.brokerName());
         Request request = liteClientId != null
                 ? litePop(liteClientId, source, maxMessages, invisibleMillis)
-                : new PopMessage(
-                        settings.group(),
-                        source.topic(),
-                        -1,
-                        maxMessages,
-                        invisibleMillis,
-                        0,
-                        0,
-                        settings.start() == StartPosition.EARLIEST,
-                        subscription.expressionType(),
-                        subscription.expression(),
-                        settings.mode() == ConsumerSettings.Mode.ORDERED,
-                        null);
+                : bulkPop(subscription, maxMessages, invisibleMillis);
         Command response = Futures.join(rpc.call(address, request, context.requestTimeout()));
         if (response.code() == PopCodes.POLLING_TIMEOUT) {
             return List.of();
         }
         PopMessage.Answer answer =
                 PopMessage.Answer.from(Rpc.checked(address, response).ext());
+        String broker = source.brokerName();
+        boolean isBulk = BulkPop.isServed(response.ext());
+        boolean unusedChange = isBulk ? plainBrokers.remove(broker) : plainBrokers.add(broker);
         String topic = context.namespace().unwrap(source.topic());
         List<PoppedMessage> messages = new ArrayList<>();
         for (MessageRecord record : Records.of(response.body())) {
@@ -366,15 +393,17 @@ public final class PopConsumer implements AutoCloseable {
                 packedTopic = topic;
                 requireNoPackedBatch();
             }
-            MessageQueue queue = new MessageQueue(topic, source.brokerName(), record.queueId());
-            PoppedMessage popped = new PoppedMessage(
-                    new PulledMessage(record, topic, queue, 0),
-                    source.topic(),
-                    liteClientId == null
-                            ? answer.receipt(record, source.brokerName())
-                            : PopLiteMessage.Answer.from(response.ext())
-                                    .ack(settings.group(), record, source.brokerName())
-                                    .receipt());
+            PopReceipt receipt;
+            if (liteClientId != null) {
+                receipt = PopLiteMessage.Answer.from(response.ext())
+                        .ack(settings.group(), record, broker)
+                        .receipt();
+            } else {
+                receipt = isBulk ? BulkPop.receipt(answer, record, broker) : answer.receipt(record, broker);
+            }
+            MessageQueue queue = new MessageQueue(topic, broker, record.queueId());
+            PoppedMessage popped =
+                    new PoppedMessage(new PulledMessage(record, topic, queue, 0), source.topic(), receipt, isBulk);
             if (PullResult.matches(record, subscription.tags())) {
                 messages.add(popped);
             } else {
@@ -393,6 +422,23 @@ public final class PopConsumer implements AutoCloseable {
             throw new InvalidArgumentException("topic [" + topic + "] is a batch topic of Apache RocketMQ, which pops"
                     + " only whole batches; consume it without pop, after resetting the group's offsets");
         }
+    }
+
+    private BulkPop bulkPop(Subscription subscription, int maxMessages, long invisibleMillis) {
+        PopMessage ordinary = new PopMessage(
+                settings.group(),
+                subscription.topic(),
+                -1,
+                Math.min(maxMessages, PopMessage.MAX_MESSAGES),
+                invisibleMillis,
+                0,
+                0,
+                settings.start() == StartPosition.EARLIEST,
+                subscription.expressionType(),
+                subscription.expression(),
+                settings.mode() == ConsumerSettings.Mode.ORDERED,
+                null);
+        return new BulkPop(ordinary, maxMessages);
     }
 
     private PopLiteMessage litePop(String clientId, MessageQueue source, int maxMessages, long invisibleMillis) {

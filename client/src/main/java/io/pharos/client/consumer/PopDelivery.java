@@ -2,10 +2,12 @@ package io.pharos.client.consumer;
 
 import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Futures;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -58,21 +60,53 @@ final class PopDelivery {
         return leases.renewAll();
     }
 
-    /** Passes the messages to a listener thread, for one call. */
+    /** Passes the messages of a pop to the listener threads. */
     void submit(List<PoppedMessage> messages) {
         leases.hold(messages);
-        workers.addHeld(messages.size());
-        Task task = new Task(messages);
-        workers.execute(() -> task.step(task::begin));
+        workers.hold(messages);
+        int perCall = calls.spec.maxBatchSize();
+        for (int from = 0; from < messages.size(); from += perCall) {
+            // A copy, so that a slow call does not retain the others' messages.
+            List<PoppedMessage> ofCall = List.copyOf(messages.subList(from, Math.min(messages.size(), from + perCall)));
+            Task task = new Task(ofCall);
+            workers.execute(ofCall, () -> task.step(task::begin));
+        }
+    }
+
+    /** Returns the messages that have waited this long for a thread to the group, without using a retry. Does not block. */
+    void giveBackWaiting(Duration minWait) {
+        giveBack(workers.takeWaiting(minWait));
+    }
+
+    /** As {@link #giveBackWaiting}, for messages of a pop that are not submitted. */
+    void decline(List<PoppedMessage> messages) {
+        workers.addReturning(messages.size());
+        giveBack(messages);
+    }
+
+    private void giveBack(List<PoppedMessage> messages) {
+        for (PoppedMessage message : messages) {
+            var unused = leases.releaseAsync(message)
+                    .thenCompose(released -> consumer.giveBack(message))
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            requestFailed("return of a prefetched message", failure);
+                        }
+                        workers.addReturning(-1);
+                    });
+        }
     }
 
     /** The messages of one call, which get a call each if it fails. One thread at a time works on it. */
     private final class Task {
         private final List<PoppedMessage> all;
-        private final Deque<PoppedMessage> unbatched = new ArrayDeque<>();
+        private final Deque<PoppedMessage> unbatched = new ArrayDeque<>(0);
 
         /** In an ordered queue, the messages after a failed one must return together with it. */
         private final Map<MessageQueue, Duration> blocked = new HashMap<>();
+
+        /** The acknowledgments that the listener's thread has not waited for. They never fail. */
+        private final List<CompletableFuture<?>> acks = new ArrayList<>(1);
 
         Task(List<PoppedMessage> all) {
             this.all = all;
@@ -122,7 +156,7 @@ final class PopDelivery {
 
                         @Override
                         public void settled(ListenerCalls.Call late) {
-                            workers.execute(() -> step(() -> apply(popped, late.finish())));
+                            workers.execute(List.of(), () -> step(() -> apply(popped, late.finish())));
                         }
                     });
             boolean isSettled = call.run();
@@ -151,16 +185,26 @@ final class PopDelivery {
             callNext();
         }
 
+        /** In an ordered queue, the next call must wait for the acknowledgment. */
+        private void acknowledge(List<PoppedMessage> messages) {
+            messages.forEach(leases::release);
+            CompletableFuture<Void> stored = messages.size() == 1
+                    ? consumer.ackAsync(messages.get(0))
+                    : Futures.all(messages.stream().map(consumer::ackAsync).toList());
+            if (settings.mode() == ConsumerSettings.Mode.ORDERED) {
+                stored.join();
+                return;
+            }
+            acks.add(stored.exceptionally(failure -> {
+                requestFailed("acknowledgment or retry", failure);
+                return null;
+            }));
+        }
+
         private void end() {
             all.forEach(leases::release);
-            workers.addHeld(-all.size());
+            var unused = (acks.size() == 1 ? acks.get(0) : Futures.all(acks)).thenRun(() -> workers.release(all));
         }
-    }
-
-    private void acknowledge(List<PoppedMessage> messages) {
-        messages.forEach(leases::release);
-        CompletableFuture.allOf(messages.stream().map(consumer::ackAsync).toArray(CompletableFuture<?>[]::new))
-                .join();
     }
 
     /** If the broker refuses the copy, the message is retried until the group's own limit makes it a dead letter. */

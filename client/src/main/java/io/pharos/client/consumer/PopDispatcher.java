@@ -4,9 +4,9 @@ import io.pharos.base.Scheduler;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.protocol.broker.MessageQueue;
-import io.pharos.protocol.broker.PopMessage;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Pops messages and passes them to listener threads. It pops only for idle threads, because the invisible time starts at once. */
+/** Pops messages and passes them to listener threads. It pops for the idle threads, and for the {@link PrefetchWindow}. */
 final class PopDispatcher implements Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(PopDispatcher.class);
 
@@ -23,6 +23,9 @@ final class PopDispatcher implements Dispatcher {
 
     /** Two renewals in a row can fail before a message becomes visible. */
     private static final int RENEWALS_PER_INVISIBLE_TIME = 4;
+
+    /** A prefetched message that has waited this long for a thread goes back to the group, where another may be free. */
+    private static final Duration MAX_PREFETCH_WAIT = Duration.ofSeconds(1);
 
     final PopDelivery delivery;
 
@@ -37,6 +40,7 @@ final class PopDispatcher implements Dispatcher {
     private final LogLimiter failures;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile Scheduler.Cancellation renewals = () -> {};
+    private volatile Scheduler.Cancellation returns = () -> {};
     private boolean closed;
 
     PopDispatcher(
@@ -52,7 +56,7 @@ final class PopDispatcher implements Dispatcher {
         clientId = client.newClientId();
         groupName = client.namespace().unwrap(settings.group());
         invisibleTime = policy.invisibleTime();
-        workers = new PopWorkers(groupName, calls.spec.threads());
+        workers = new PopWorkers(client, settings, calls.spec, invisibleTime);
         delivery = new PopDelivery(client, settings, consumer, policy, calls, workers);
         failures = new LogLimiter(client.clock(), "failed pops", Duration.ofSeconds(30), 5);
     }
@@ -63,6 +67,8 @@ final class PopDispatcher implements Dispatcher {
         renewals = client.scheduler().every(invisibleTime.dividedBy(RENEWALS_PER_INVISIBLE_TIME), () -> {
             Future<?> unused = delivery.renew();
         });
+        returns = client.scheduler()
+                .every(MAX_PREFETCH_WAIT.dividedBy(2), () -> delivery.giveBackWaiting(MAX_PREFETCH_WAIT));
         Thread thread = new Thread(this::run, "pharos-pop-" + groupName);
         thread.setDaemon(false);
         thread.start();
@@ -70,8 +76,8 @@ final class PopDispatcher implements Dispatcher {
 
     private void run() {
         try {
-            for (int idle = workers.awaitIdle(); idle > 0; idle = workers.awaitIdle()) {
-                pop(idle);
+            for (int room = workers.awaitRoom(); room > 0; room = workers.awaitRoom()) {
+                pop(room);
             }
         } catch (InterruptedException interrupted) {
             LOG.error(
@@ -81,17 +87,17 @@ final class PopDispatcher implements Dispatcher {
         }
     }
 
-    private void pop(int idleThreads) throws InterruptedException {
-        int perCall = calls.spec.maxBatchSize();
-        // The messages of one ordered pop would wait for each other, so it gets only those of one call.
-        boolean isOneCall = perCall > 1 || settings.mode() == ConsumerSettings.Mode.ORDERED;
+    private void pop(int room) throws InterruptedException {
         try {
-            List<PoppedMessage> messages = consumer.receive(
-                    isOneCall ? perCall : Math.min(idleThreads, PopMessage.MAX_MESSAGES), invisibleTime, WAIT);
-            if (perCall > 1 && !messages.isEmpty()) {
+            List<PoppedMessage> messages = withoutSurplusRetries(consumer.receive(room, invisibleTime, WAIT));
+            if (!consumer.allowsPrefetch()) {
+                workers.suspendPrefetch();
+            }
+            if (!messages.isEmpty()) {
                 delivery.submit(messages);
-            } else {
-                messages.forEach(message -> delivery.submit(List.of(message)));
+            }
+            if (!workers.isDelivering()) {
+                delivery.giveBackWaiting(Duration.ZERO);
             }
         } catch (RuntimeException failure) {
             if (failures.allows()) {
@@ -99,6 +105,24 @@ final class PopDispatcher implements Dispatcher {
             }
             boolean unused = stopping.await(1, TimeUnit.SECONDS);
         }
+    }
+
+    /**
+     * Gives back the retries that exceed one call for each thread. A message that crashes the process would otherwise use up
+     * the retries of those that wait after it.
+     */
+    private List<PoppedMessage> withoutSurplusRetries(List<PoppedMessage> messages) {
+        int allowed = calls.spec.threads() * calls.spec.maxBatchSize();
+        List<PoppedMessage> kept = new ArrayList<>(messages.size());
+        List<PoppedMessage> surplus = new ArrayList<>();
+        for (PoppedMessage message : messages) {
+            (message.message().retries() > 0 && allowed-- <= 0 ? surplus : kept).add(message);
+        }
+        if (!surplus.isEmpty()) {
+            workers.suspendPrefetch();
+            delivery.decline(surplus);
+        }
+        return kept;
     }
 
     @Override
@@ -119,6 +143,9 @@ final class PopDispatcher implements Dispatcher {
     @Override
     public void setPaused(boolean paused) {
         workers.setPaused(paused);
+        if (paused) {
+            delivery.giveBackWaiting(Duration.ZERO);
+        }
     }
 
     @Override
@@ -145,6 +172,7 @@ final class PopDispatcher implements Dispatcher {
     public void stopDelivery() {
         workers.stop();
         stopping.countDown();
+        delivery.giveBackWaiting(Duration.ZERO);
     }
 
     @Override
@@ -155,15 +183,21 @@ final class PopDispatcher implements Dispatcher {
         closed = true;
         stopDelivery();
         try {
-            if (!workers.awaitFinished(client.clock(), settings.closeTimeout().plus(WAIT))) {
+            if (!workers.awaitFinished(settings.closeTimeout().plus(WAIT))) {
                 LOG.warn(
                         "listeners still running at close, their messages will be redelivered group=[{}]",
+                        settings.group());
+            }
+            if (!workers.awaitReturned(client.requestTimeout())) {
+                LOG.warn(
+                        "prefetched messages not returned at close, they will be redelivered group=[{}]",
                         settings.group());
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
             renewals.cancel();
+            returns.cancel();
             calls.close();
             consumer.close();
             workers.shutDown();

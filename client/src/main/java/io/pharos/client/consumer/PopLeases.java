@@ -3,12 +3,15 @@ package io.pharos.client.consumer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** Keeps popped messages invisible while a listener works on them, or they wait for their call. Thread-safe. */
 final class PopLeases {
+    private static final CompletableFuture<?> NO_RENEWAL = CompletableFuture.completedFuture(null);
+
     private final PopConsumer consumer;
     private final Duration invisibleTime;
     private final Consumer<Throwable> onFailure;
@@ -23,15 +26,17 @@ final class PopLeases {
     }
 
     void hold(List<PoppedMessage> messages) {
-        messages.forEach(message -> held.put(message, CompletableFuture.completedFuture(null)));
+        messages.forEach(message -> held.put(message, NO_RENEWAL));
     }
 
     /** Waits for a renewal in flight, which could replace the receipt or overwrite the delay of a retry. */
     void release(PoppedMessage message) {
-        CompletableFuture<?> renewal = held.remove(message);
-        if (renewal != null) {
-            renewal.join();
-        }
+        releaseAsync(message).join();
+    }
+
+    /** As {@link #release}. The future never fails. */
+    CompletableFuture<?> releaseAsync(PoppedMessage message) {
+        return Objects.requireNonNullElse(held.remove(message), NO_RENEWAL);
     }
 
     /** Does not block, so that an unresponsive broker delays no renewal at another one. */

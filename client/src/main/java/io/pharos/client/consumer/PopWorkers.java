@@ -1,21 +1,30 @@
 package io.pharos.client.consumer;
 
 import io.pharos.base.Clock;
+import io.pharos.client.internal.ClientContext;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.internal.pull.BulkPop;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /** The threads of a pop listener, and the state that decides whether it pops more. Thread-safe. */
 final class PopWorkers {
     /** Bounds the popped messages that wait for a manual acknowledgment, as the buffer of a queue does for pulls. */
     private static final int MAX_HELD_MESSAGES = 512;
 
+    private final Clock clock;
     private final int threads;
+    private final int perCall;
+    private final boolean isOrdered;
+    private final PrefetchWindow window;
     private final ThreadPoolExecutor pool;
     private final Set<Thread> poolThreads = ConcurrentHashMap.newKeySet();
 
@@ -26,12 +35,46 @@ final class PopWorkers {
     private int stuck;
 
     private int heldMessages;
-    private boolean paused;
-    private boolean stopped;
+    private long heldBytes;
+
+    /** Messages that are being given back to the group. */
+    private int returning;
+
+    private volatile boolean paused;
+    private volatile boolean stopped;
     private boolean popping;
 
-    PopWorkers(String group, int threads) {
-        this.threads = threads;
+    /** A task in the pool. {@code fresh} are the messages of which it makes the first call. */
+    private final class Job implements Runnable {
+        private final List<PoppedMessage> fresh;
+        private final Runnable task;
+        private final long queuedNanos = clock.monotonicNanos();
+
+        Job(List<PoppedMessage> fresh, Runnable task) {
+            this.fresh = fresh;
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            long startNanos = clock.monotonicNanos();
+            try {
+                task.run();
+            } finally {
+                ended(fresh.size(), startNanos, clock.monotonicNanos());
+            }
+        }
+    }
+
+    PopWorkers(ClientContext client, ConsumerSettings settings, ListenerSpec spec, Duration invisibleTime) {
+        clock = client.clock();
+        threads = spec.threads();
+        perCall = spec.maxBatchSize();
+        isOrdered = settings.mode() == ConsumerSettings.Mode.ORDERED;
+        // The duration of a manual listener's call says nothing about its work.
+        int prefetchBytes = isOrdered || spec.isManual() ? 0 : settings.prefetchBytes();
+        window = new PrefetchWindow(invisibleTime, prefetchBytes, clock.monotonicNanos());
+        String group = client.namespace().unwrap(settings.group());
         AtomicInteger started = new AtomicInteger();
         pool = new ThreadPoolExecutor(
                 threads, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
@@ -50,17 +93,45 @@ final class PopWorkers {
                 });
     }
 
-    /** Waits until the next pop may begin, and returns the number of idle threads; 0 after a stop. */
-    synchronized int awaitIdle() throws InterruptedException {
+    /** Waits until the next pop may begin, and returns the number of messages for it; 0 after a stop. */
+    synchronized int awaitRoom() throws InterruptedException {
         popEnded();
-        while (!stopped
-                && (paused
-                        || idle() <= 0
-                        || heldMessages >= Math.max(MAX_HELD_MESSAGES, threads * PopMessage.MAX_MESSAGES))) {
+        while (!stopped) {
+            int room = room(clock.monotonicNanos());
+            if (room > 0) {
+                popping = true;
+                return room;
+            }
             wait();
         }
-        popping = !stopped;
-        return stopped ? 0 : idle();
+        return 0;
+    }
+
+    private int room(long nowNanos) {
+        int prefetch = window.size(heldBytes, nowNanos);
+        int maxHeld = Math.max(MAX_HELD_MESSAGES, threads * PopMessage.MAX_MESSAGES) + 2 * prefetch;
+        int idle = idle();
+        if (paused || heldMessages >= maxHeld) {
+            return 0;
+        }
+        if (prefetch == 0) {
+            // The messages of one ordered pop would wait for each other, so it gets only those of one call.
+            return idle <= 0 ? 0 : perCall > 1 || isOrdered ? perCall : Math.min(idle, PopMessage.MAX_MESSAGES);
+        }
+        // Each task that waits for a thread makes the number of idle threads negative.
+        int room = idle * perCall + prefetch;
+        return idle > 0 || room >= Math.max(perCall, prefetch / 2) ? Math.min(room, BulkPop.MAX_MESSAGES) : 0;
+    }
+
+    /** Wakes the popping thread only if it can go on, because this runs for every message. */
+    private void signal(long nowNanos) {
+        if (stopped || (!popping && room(nowNanos) > 0)) {
+            notifyAll();
+        }
+    }
+
+    synchronized void suspendPrefetch() {
+        window.suspend(clock.monotonicNanos());
     }
 
     synchronized void popEnded() {
@@ -73,33 +144,70 @@ final class PopWorkers {
     }
 
     /** Whether new calls may start. */
-    synchronized boolean isDelivering() {
+    boolean isDelivering() {
         return !paused && !stopped;
     }
 
-    /** Drops the task after {@link #shutDown}. */
-    synchronized void execute(Runnable task) {
-        if (pool.isShutdown()) {
-            return;
+    /** Drops the task after {@link #shutDown}. {@code fresh} are the messages of which it makes the first call. */
+    synchronized void execute(List<PoppedMessage> fresh, Runnable task) {
+        if (!pool.isShutdown()) {
+            busy++;
+            pool.execute(new Job(fresh, task));
         }
-        busy++;
-        pool.execute(() -> {
-            try {
-                task.run();
-            } finally {
-                ended();
-            }
-        });
     }
 
-    private synchronized void ended() {
+    private synchronized void ended(int messages, long startNanos, long endNanos) {
         busy--;
-        notifyAll();
+        window.processed(messages, startNanos, endNanos);
+        signal(endNanos);
     }
 
-    synchronized void addHeld(int messages) {
-        heldMessages += messages;
-        notifyAll();
+    /** Cancels the first calls that have waited this long for a thread. Their messages count as returning instead of held. */
+    synchronized List<PoppedMessage> takeWaiting(Duration minWait) {
+        long nowNanos = clock.monotonicNanos();
+        List<PoppedMessage> taken = new ArrayList<>();
+        for (Runnable queued : pool.getQueue()) {
+            Job job = (Job) queued;
+            if (nowNanos - job.queuedNanos < minWait.toNanos()) {
+                break;
+            }
+            if (!job.fresh.isEmpty() && pool.remove(job)) {
+                busy--;
+                taken.addAll(job.fresh);
+            }
+        }
+        returning += taken.size();
+        release(taken);
+        return taken;
+    }
+
+    /** Counts the messages of a pop, which must not be empty. */
+    synchronized void hold(List<PoppedMessage> messages) {
+        long bytes = bytesOf(messages);
+        heldMessages += messages.size();
+        heldBytes += bytes;
+        window.popped(messages.size(), bytes);
+    }
+
+    synchronized void release(List<PoppedMessage> messages) {
+        heldMessages -= messages.size();
+        heldBytes -= bytesOf(messages);
+        signal(clock.monotonicNanos());
+    }
+
+    private static long bytesOf(List<PoppedMessage> messages) {
+        long bytes = 0;
+        for (PoppedMessage message : messages) {
+            bytes += message.pulled().heapBytes();
+        }
+        return bytes;
+    }
+
+    synchronized void addReturning(int messages) {
+        returning += messages;
+        if (stopped) {
+            notifyAll();
+        }
     }
 
     synchronized void addStuck(int calls) {
@@ -123,9 +231,18 @@ final class PopWorkers {
     }
 
     /** Waits for the last pop and for the outcome of every message; false at the timeout. */
-    synchronized boolean awaitFinished(Clock clock, Duration timeout) throws InterruptedException {
+    synchronized boolean awaitFinished(Duration timeout) throws InterruptedException {
+        return await(() -> !popping && heldMessages == 0, timeout);
+    }
+
+    /** Waits for the last pop and for the messages that are being given back; false at the timeout. */
+    synchronized boolean awaitReturned(Duration timeout) throws InterruptedException {
+        return await(() -> !popping && returning == 0, timeout);
+    }
+
+    private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
         long deadline = clock.monotonicNanos() + timeout.toNanos();
-        while (popping || heldMessages > 0) {
+        while (!condition.getAsBoolean()) {
             long left = deadline - clock.monotonicNanos();
             if (left <= 0) {
                 return false;

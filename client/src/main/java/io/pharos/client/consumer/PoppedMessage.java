@@ -7,9 +7,11 @@ import io.pharos.protocol.broker.PopReceipt;
 public final class PoppedMessage {
     private final PulledMessage message;
     private final String wireTopic;
+    private final boolean allowsBatchAck;
     private volatile PopReceipt receipt;
 
-    PoppedMessage(PulledMessage message, String wireTopic, PopReceipt receipt) {
+    PoppedMessage(PulledMessage message, String wireTopic, PopReceipt receipt, boolean allowsBatchAck) {
+        this.allowsBatchAck = allowsBatchAck;
         this.message = message;
         this.wireTopic = wireTopic;
         this.receipt = receipt;
@@ -26,6 +28,11 @@ public final class PoppedMessage {
 
     String wireTopic() {
         return wireTopic;
+    }
+
+    /** Whether its broker reports an invalid receipt in a batch of acknowledgments. */
+    boolean allowsBatchAck() {
+        return allowsBatchAck;
     }
 
     PopReceipt receipt() {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /** {@link Rpc} over the network: signs requests and replaces dead connections. */
@@ -46,6 +47,16 @@ public final class RemotingRpc implements Rpc {
                 }
             });
         });
+    }
+
+    @Override
+    public void onNetworkThread(Runnable task) {
+        try {
+            client.execute(task);
+        } catch (RejectedExecutionException closed) {
+            // Its calls fail at once.
+            task.run();
+        }
     }
 
     private void disconnected(Connection connection) {

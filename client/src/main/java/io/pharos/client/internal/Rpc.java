@@ -19,6 +19,11 @@ public interface Rpc extends AutoCloseable {
         return call(address, request, timeout).thenApply(response -> checked(address, response));
     }
 
+    /** Runs a short task on the thread that writes the requests, where a call needs no further thread switch. */
+    default void onNetworkThread(Runnable task) {
+        task.run();
+    }
+
     static Command checked(String address, Command response) {
         if (response.code() != ResponseCode.SUCCESS) {
             throw new BrokerException(address, response.code(), response.remark());

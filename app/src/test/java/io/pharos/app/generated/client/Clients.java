@@ -182,8 +182,13 @@ public final class Clients implements AutoCloseable {
 
     /** The client that has popped a message. */
     public Popper holderOf(Group group, Delivery delivery) {
+        return popper(kindOf(delivery), group, delivery.queue());
+    }
+
+    /** The kind of {@link #holderOf}. */
+    public static Kind kindOf(Delivery delivery) {
         Kind client = delivery.handle().startsWith(JavaClient.HANDLE) ? Kind.JAVA : Kind.RAW;
-        return popper(delivery.handle().startsWith(GrpcClient.HANDLE) ? Kind.GRPC : client, group, delivery.queue());
+        return delivery.handle().startsWith(GrpcClient.HANDLE) ? Kind.GRPC : client;
     }
 
     /** Closes the connections of both clients. They connect again when they are used. */

@@ -17,6 +17,7 @@ import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
+import io.pharos.client.internal.Futures;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.client.producer.TransactionChecker;
@@ -28,6 +29,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -194,6 +196,22 @@ public final class JavaClient implements Producer, AutoCloseable {
             }
 
             @Override
+            public List<Boolean> acknowledgeAll(List<Delivery> deliveries) {
+                try (PopConsumer consumer = consumer(group, topic, false).startPopping()) {
+                    List<CompletableFuture<Void>> results = deliveries.stream()
+                            .map(delivery -> consumer.ackAsync(messageOf(delivery)))
+                            .toList();
+                    return results.stream()
+                            .map(result -> succeeds(() -> Futures.join(result), PopCodes.NO_MESSAGE))
+                            .toList();
+                }
+            }
+
+            private PoppedMessage messageOf(Delivery delivery) {
+                return popped.get(Integer.parseInt(delivery.handle().substring(HANDLE.length())));
+            }
+
+            @Override
             public boolean changeInvisibleTime(Delivery delivery, int minutes, boolean suspend) {
                 return accepts(
                         delivery,
@@ -206,8 +224,7 @@ public final class JavaClient implements Producer, AutoCloseable {
             }
 
             private boolean accepts(Delivery delivery, BiConsumer<PopConsumer, PoppedMessage> call) {
-                PoppedMessage message =
-                        popped.get(Integer.parseInt(delivery.handle().substring(HANDLE.length())));
+                PoppedMessage message = messageOf(delivery);
                 try (PopConsumer consumer = consumer(group, topic, false).startPopping()) {
                     return succeeds(() -> call.accept(consumer, message), PopCodes.NO_MESSAGE);
                 }

@@ -14,6 +14,11 @@ public interface Popper {
     /** Returns whether the broker has accepted the receipt. */
     boolean acknowledge(Delivery delivery);
 
+    /** As {@link #acknowledge}, in one request if the client can. */
+    default List<Boolean> acknowledgeAll(List<Delivery> deliveries) {
+        return deliveries.stream().map(this::acknowledge).toList();
+    }
+
     /** Returns whether the broker has accepted the receipt. */
     boolean changeInvisibleTime(Delivery delivery, int minutes, boolean suspend);
 

@@ -4,6 +4,7 @@ import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Model;
 import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.PeekMessage;
 import io.pharos.protocol.broker.PollingInfo;
@@ -14,6 +15,8 @@ import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.BulkPop;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,7 +24,9 @@ import java.util.concurrent.CompletableFuture;
 public record RawPopConsumer(Wire wire, String group, String topic, String broker) implements Popper {
     @Override
     public List<Delivery> pop(int queueId, int max, int invisibleMinutes) {
-        return deliveries(wire.call(broker, request(queueId, max, invisibleMinutes, 0), PopCodes.POLLING_TIMEOUT));
+        PopMessage pop = request(queueId, Math.min(max, PopMessage.MAX_MESSAGES), invisibleMinutes, 0);
+        return deliveries(
+                wire.call(broker, max > pop.maxMessages() ? new BulkPop(pop, max) : pop, PopCodes.POLLING_TIMEOUT));
     }
 
     /** Begins a long poll for one message, and returns when the broker holds it or has responded. */
@@ -70,6 +75,18 @@ public record RawPopConsumer(Wire wire, String group, String topic, String broke
     @Override
     public boolean acknowledge(Delivery delivery) {
         return accepts(ackOf(delivery));
+    }
+
+    /** Single acknowledgements find the invalid receipts of a rejected batch. */
+    @Override
+    public List<Boolean> acknowledgeAll(List<Delivery> deliveries) {
+        List<BatchAck.Entry> entries = deliveries.stream()
+                .map(delivery -> PopReceipt.parse(delivery.handle()))
+                .map(receipt -> new BatchAck.Entry(group, topic, receipt, List.of(receipt.offset())))
+                .toList();
+        return accepts(new BatchAck(broker, entries))
+                ? Collections.nCopies(deliveries.size(), true)
+                : Popper.super.acknowledgeAll(deliveries);
     }
 
     @Override

@@ -65,7 +65,9 @@ public final class PopSteps {
                 followStart();
                 check(last, max, invisibleMinutes);
                 all.addAll(last);
-            } while (exhausted.isEmpty() ? last.size() == max && !isOrderKnown() : !last.isEmpty());
+            } while (exhausted.isEmpty()
+                    ? last.size() >= Math.min(max, PopMessage.MAX_MESSAGES) && !isOrderKnown()
+                    : !last.isEmpty());
             if (!exhausted.isEmpty()) {
                 // The broker stores dead letters after its response.
                 exhausted.forEach(group::deadLetter);
@@ -234,6 +236,32 @@ public final class PopSteps {
         @Override
         public void run(World world) {
             acknowledge(world, group, lease(world));
+        }
+    }
+
+    /** Acknowledges a receipt together with all others, valid or not, that its client has from the topic and broker group. */
+    public record AcknowledgeAll(String group, int age) implements WithReceipt {
+        @Override
+        public String sentence() {
+            return "Group " + group + " acknowledges " + Picks.text(age, "popped message") + " and all like it at once";
+        }
+
+        @Override
+        public void run(World world) {
+            Lease picked = lease(world);
+            List<Lease> leases = world.model.group(group).receipts().stream()
+                    .filter(lease -> origin(lease).equals(origin(picked)))
+                    .toList();
+            List<Boolean> results = holder(world, group, picked)
+                    .acknowledgeAll(leases.stream().map(Lease::delivery).toList());
+            for (int i = 0; i < leases.size(); i++) {
+                leases.get(i).acknowledged(results.get(i), world.model.now());
+            }
+        }
+
+        private static List<Object> origin(Lease lease) {
+            QueueRef queue = lease.delivery().queue();
+            return List.of(Clients.kindOf(lease.delivery()), queue.topic(), queue.broker());
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 /**
  * A pop or a notification request on its way to a result.
  *
+ * @param bulkMessages the limit of a bulk pop, which replaces the request's; 0 for an ordinary pop
  * @param notifyOnly whether it only waits until {@link Popped#remaining} is positive
  * @param deadlineNanos monotonic time at which it stops waiting
  * @param consumer nothing is delivered once this is closed
@@ -15,6 +16,7 @@ import java.util.function.BooleanSupplier;
  */
 record Poll(
         PopMessage request,
+        int bulkMessages,
         PopFilter filter,
         boolean notifyOnly,
         long deadlineNanos,

@@ -310,8 +310,8 @@ final class Poller implements LongPoll {
     }
 
     private boolean pop(Poll poll, Lane lane, List<GroupQueue> queues) throws IOException {
-        boolean mayLeaseNew = context.hasRoomForLeases(key);
-        PopPlan plan = new PopPlan(context, poll, lane, this::wake, pacer());
+        boolean mayLeaseNew = context.hasRoomForLeases(key, 1);
+        PopPlan plan = new PopPlan(context, poll, context.maxMessages(key, poll), lane, this::wake, pacer());
         int rotationBefore = rotation;
         boolean hasNewQueues = fill(plan, poll, queues, mayLeaseNew);
         if (plan.isEmpty() && pacer != null) {

@@ -3,9 +3,15 @@ package io.pharos.broker.pop.internal;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.queue.internal.QueueSource;
+import io.pharos.protocol.broker.PopMessage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** The parts that all pops share. */
+/**
+ * The parts that all pops share.
+ *
+ * @param pendingLeases counts the messages of pops that wait for the log
+ */
 record PopContext(
         PopState state,
         PopLog log,
@@ -13,7 +19,11 @@ record PopContext(
         LongPolls polls,
         PopRules rules,
         PopService.Setup setup,
-        MemoryAccount leases) {
+        MemoryAccount leases,
+        AtomicInteger pendingLeases) {
+    /** Beyond this, bulk pops are as small as ordinary ones. It bounds their memory while the log is slow. */
+    private static final int MAX_PENDING_LEASES = 16_000;
+
     QueueSource source() {
         return polls.source();
     }
@@ -26,9 +36,21 @@ record PopContext(
         };
     }
 
+    /** How many messages a poll may get. A bulk pop exceeds the limits on leases by no more than an ordinary one. */
+    int maxMessages(GroupTopic key, Poll poll) {
+        int wanted = poll.bulkMessages();
+        if (wanted == 0) {
+            return poll.request().maxMessages();
+        }
+        int pending = pendingLeases.get();
+        boolean fits = wanted <= PopMessage.MAX_MESSAGES
+                || (pending < MAX_PENDING_LEASES && hasRoomForLeases(key, pending + wanted));
+        return fits ? wanted : PopMessage.MAX_MESSAGES;
+    }
+
     /** Whether a group may lease new messages: it may hold no more than remain for all others. */
-    boolean hasRoomForLeases(GroupTopic key) {
-        long free = setup.limits().leases() - state.leaseCount();
-        return (state.leaseCount() < free || state.leaseCount(key) < free) && leases.hasRoomFor(1);
+    boolean hasRoomForLeases(GroupTopic key, int count) {
+        long free = setup.limits().leases() - state.leaseCount() - 2L * (count - 1);
+        return (state.leaseCount() < free || state.leaseCount(key) < free) && leases.hasRoomFor(count);
     }
 }

@@ -16,18 +16,16 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.message.MessageRecord;
-import io.pharos.protocol.message.Records;
+import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,43 +65,51 @@ public final class PopHandlers {
     private CompletionStage<Reply> pop(PopMessage request, Exchange exchange) {
         BooleanSupplier allowed = guard.watch(
                 exchange, Action.SUB, List.of(Resource.group(request.group()), Resource.topic(request.topic())));
-        return service.pop(request, exchange.connection(), allowed).thenApply(popped -> {
-            if (popped.deliveries().isEmpty()) {
-                return nothing(PopCodes.POLLING_TIMEOUT, popped);
+        int bulkMessages = BulkPop.maxMessagesOf(exchange.command().ext());
+        boolean isBulk = bulkMessages > 0;
+        int granted = isBulk && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : bulkMessages;
+        return service.pop(request, granted, exchange.connection(), allowed)
+                .thenApply(popped -> popped.deliveries().isEmpty()
+                        ? nothing(PopCodes.POLLING_TIMEOUT, popped)
+                        : delivered(request, isBulk, popped));
+    }
+
+    private Reply delivered(PopMessage request, boolean isBulk, Popped popped) {
+        StringBuilder starts = new StringBuilder();
+        StringBuilder offsets = new StringBuilder();
+        List<Popped.Delivery> all = popped.deliveries();
+        for (int from = 0, to = 0; from < all.size(); from = to) {
+            GroupQueue queue = all.get(from).queue();
+            int bytes = 0;
+            for (; to < all.size() && all.get(to).queue().equals(queue); to++) {
+                bytes += all.get(to).record().size();
             }
-            StringBuilder starts = new StringBuilder();
-            StringBuilder offsets = new StringBuilder();
-            List<Popped.Delivery> all = popped.deliveries();
-            for (int from = 0, to = 0; from < all.size(); from = to) {
-                GroupQueue queue = all.get(from).queue();
+            observer.given(queue.group(), queue.topic(), queue.queueId(), to - from, bytes);
+            if (!isBulk) {
                 String prefix =
                         (from == 0 ? "" : ";") + PopReceipt.retryFlag(queue.topic()) + " " + queue.queueId() + " ";
                 starts.append(prefix).append(all.get(from).record().queueOffset());
-                int bytes = 0;
-                for (; to < all.size() && all.get(to).queue().equals(queue); to++) {
-                    offsets.append(to == from ? prefix : ",")
-                            .append(all.get(to).record().queueOffset());
-                    bytes += all.get(to).record().size();
+                for (int i = from; i < to; i++) {
+                    offsets.append(i == from ? prefix : ",")
+                            .append(all.get(i).record().queueOffset());
                 }
-                observer.given(queue.group(), queue.topic(), queue.queueId(), to - from, bytes);
             }
-            return found(
-                    popped,
-                    new PopMessage.Answer(
-                            popped.popTime(),
-                            request.invisibleMillis(),
-                            request.ordered() ? PopReceipt.ORDERED : 0,
-                            popped.remaining(),
-                            starts.toString(),
-                            offsets.toString()));
-        });
+        }
+        PopMessage.Answer answer = new PopMessage.Answer(
+                popped.popTime(),
+                request.invisibleMillis(),
+                request.ordered() ? PopReceipt.ORDERED : 0,
+                popped.remaining(),
+                isBulk ? null : starts.toString(),
+                isBulk ? null : offsets.toString());
+        return found(popped, isBulk ? BulkPop.response(answer) : answer.toExt());
     }
 
     private Reply peek(PeekMessage request) {
         Popped popped = service.peek(request);
         return popped.deliveries().isEmpty()
                 ? nothing(ResponseCode.PULL_NOT_FOUND, popped)
-                : found(popped, new PopMessage.Answer(0, 0, 0, popped.remaining(), null, null));
+                : found(popped, new PopMessage.Answer(0, 0, 0, popped.remaining(), null, null).toExt());
     }
 
     private static Reply nothing(int code, Popped popped) {
@@ -112,18 +118,9 @@ public final class PopHandlers {
                 code, "NO_MESSAGE_IN_QUEUE", new PopMessage.Answer(0, 0, 0, 0, null, null).toExt(), Command.NO_BODY);
     }
 
-    private static Reply found(Popped popped, PopMessage.Answer answer) {
-        List<ByteBuffer> parts = new ArrayList<>(popped.deliveries().size());
-        for (Popped.Delivery delivery : popped.deliveries()) {
-            MessageRecord record = delivery.record();
-            if (delivery.retries() == 0) {
-                parts.add(record.bytes());
-            } else {
-                parts.addAll(Records.withReconsumeTimes(record, record.reconsumeTimes() + delivery.retries()));
-            }
-        }
+    private static Reply found(Popped popped, ExtFields header) {
         return new Reply(
-                ResponseCode.SUCCESS, "FOUND", answer.toExt(), Command.NO_BODY, new LentBody(parts, popped::release));
+                ResponseCode.SUCCESS, "FOUND", header, Command.NO_BODY, new LentBody(popped.body(), popped::release));
     }
 
     private CompletionStage<Reply> ack(AckMessage request) {
@@ -141,13 +138,17 @@ public final class PopHandlers {
         if (request.entries().isEmpty()) {
             throw new RequestFailed(PopCodes.NO_MESSAGE, "the batch names no message");
         }
-        return CompletableFuture.allOf(request.entries().stream()
-                        .map(entry -> service.ack(
-                                queueOf(AckMessage.of(entry.group(), entry.topic(), entry.receipt())),
-                                entry.offsets(),
-                                entry.receipt().popTime()))
-                        .toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> Reply.OK);
+        try {
+            return CompletableFuture.allOf(request.entries().stream()
+                            .map(entry -> service.addAck(
+                                    queueOf(AckMessage.of(entry.group(), entry.topic(), entry.receipt())),
+                                    entry.offsets(),
+                                    entry.receipt().popTime()))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .thenApply(done -> Reply.OK);
+        } finally {
+            service.flush();
+        }
     }
 
     private CompletionStage<Reply> change(ChangeInvisibleTime request, Exchange exchange) {

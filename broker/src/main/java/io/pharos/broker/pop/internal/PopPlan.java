@@ -4,6 +4,7 @@ import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.ReadPacer;
 import io.pharos.broker.queue.internal.ReadPermit;
 import io.pharos.broker.queue.internal.ReadResult;
+import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageRecord;
@@ -45,6 +46,7 @@ final class PopPlan {
     private final long nowMillis;
     private final List<Part> parts = new ArrayList<>();
     private final List<ReadResult> reads = new ArrayList<>();
+    private int maxMessages;
     private long popTime;
     private int messages;
     private int bytes;
@@ -67,7 +69,8 @@ final class PopPlan {
     }
 
     /** {@code wakeUp} is called when a queue may offer messages again. {@code pacer} is null without a group quota. */
-    PopPlan(PopContext context, Poll poll, Lane lane, Runnable wakeUp, @Nullable ReadPacer pacer) {
+    PopPlan(PopContext context, Poll poll, int maxMessages, Lane lane, Runnable wakeUp, @Nullable ReadPacer pacer) {
+        this.maxMessages = maxMessages;
         this.pacer = pacer;
         this.context = context;
         this.poll = poll;
@@ -82,7 +85,7 @@ final class PopPlan {
     }
 
     boolean isFull() {
-        return messages >= poll.request().maxMessages() || bytes >= MAX_BYTES;
+        return messages >= maxMessages || bytes >= MAX_BYTES;
     }
 
     /** Whether the queues that were added may have messages that this plan does not deliver. */
@@ -104,10 +107,15 @@ final class PopPlan {
 
     /** Adds a queue's expired messages, or else its new ones. */
     void add(GroupQueue key, PopQueue queue, boolean mayLeaseNew) throws IOException {
-        int room = poll.request().maxMessages() - messages;
+        // Each retry needs a read of its own, so a bulk pop gets no more of them from a queue than an ordinary one.
+        int room = Math.min(maxMessages - messages, PopMessage.MAX_MESSAGES);
         PopQueue.Offer offer = queue.offer(nowMillis, room, poll.request().ordered(), poll.attemptHash());
         if (!offer.due().isEmpty()) {
             offer = withoutDeleted(key, queue, offer, room);
+        }
+        if (offer.due().size() == room) {
+            // Further retries may be due, and new messages must not overtake them.
+            maxMessages = messages + room;
         }
         if (!offer.due().isEmpty()) {
             addDue(key, queue, offer);
@@ -197,12 +205,12 @@ final class PopPlan {
             return;
         }
         TagFilter filter = poll.filter().forRead(key.topic(), context.setup().filters());
-        ReadResult found = read(key, offer.next(), poll.request().maxMessages() - messages, filter, pacer);
+        ReadResult found = read(key, offer.next(), maxMessages - messages, filter, pacer);
         if (found == null || found.next() <= offer.next()) {
             return;
         }
-        remaining += found.max() - found.next();
         if (found.messages() == 0) {
+            remaining += found.max() - found.next();
             PopChange.Deliver skip =
                     new PopChange.Deliver(key, offer.next(), found.next(), List.of(), PopChange.Terms.NONE);
             submit(queue, offer, skip, false);
@@ -212,12 +220,36 @@ final class PopPlan {
             return;
         }
         List<Popped.Delivery> fresh = new ArrayList<>(found.messages());
-        for (ByteBuffer buffer : found.buffers()) {
-            Records.of(buffer).forEach(record -> fresh.add(new Popped.Delivery(key, record, 0)));
+        ReadResult last = found;
+        for (; found != null && found.messages() > 0; found = readOn(key, found, filter)) {
+            for (ByteBuffer buffer : found.buffers()) {
+                Records.of(buffer).forEach(record -> fresh.add(new Popped.Delivery(key, record, 0)));
+            }
+            messages += found.messages();
+            bytes += found.bytes();
+            last = found;
         }
-        parts.add(new Part(key, queue, offer, found.next(), fresh));
-        messages += found.messages();
-        bytes += found.bytes();
+        remaining += last.max() - last.next();
+        parts.add(new Part(key, queue, offer, last.next(), fresh));
+    }
+
+    /**
+     * Continues a bulk pop after a read, which the store limits to a few messages. Null if the pop ends here. A filter may
+     * scan many entries for each message, and a quota grants one read at a time, so neither continues. A read of a single
+     * message can mean that the store is short of memory for unpacking batches.
+     */
+    private @Nullable ReadResult readOn(GroupQueue key, ReadResult last, TagFilter filter) {
+        boolean mayContinue =
+                poll.bulkMessages() > 0 && filter == TagFilter.ALL && pacer == null && last.messages() > 1;
+        if (!mayContinue || isFull() || last.next() >= last.max()) {
+            return null;
+        }
+        try {
+            return read(key, last.next(), maxMessages - messages, filter, null);
+        } catch (IOException unreadable) {
+            // The messages before it are delivered. The next pop starts here, and reports the failure.
+            return null;
+        }
     }
 
     /** Null if this thread may not wait for the disk, or if the group must wait for its quota. */
@@ -323,6 +355,7 @@ final class PopPlan {
     CompletableFuture<Popped> commit() {
         PopChange.Terms terms =
                 new PopChange.Terms(popTime, popTime + poll.request().invisibleMillis(), poll.attemptHash());
+        context.pendingLeases().addAndGet(messages);
         List<Popped.Delivery> delivered = new ArrayList<>(messages);
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (Part part : parts) {
@@ -337,6 +370,7 @@ final class PopPlan {
         }
         context.log().flush();
         return all.whenComplete((done, failure) -> {
+                    context.pendingLeases().addAndGet(-messages);
                     if (failure != null || delivered.isEmpty()) {
                         reads.forEach(ReadResult::release);
                     }

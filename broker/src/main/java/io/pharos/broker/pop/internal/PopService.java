@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,7 @@ public final class PopService implements MasterService {
                 .countBy(state::leaseCount);
         PopOffsets popOffsets =
                 new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, queues, setup.logLimiter);
-        context = new PopContext(state, log, popOffsets, polls, rules, setup, leases);
+        context = new PopContext(state, log, popOffsets, polls, rules, setup, leases, new AtomicInteger());
         quota = polls.newQuota("waiting_pops", setup.limits.polls, RETAINED_PER_POLL);
     }
 
@@ -135,7 +136,8 @@ public final class PopService implements MasterService {
         }
     }
 
-    CompletableFuture<Popped> pop(PopMessage request, Connection consumer, BooleanSupplier allowed) {
+    /** {@code bulkMessages} is 0 for an ordinary pop. */
+    CompletableFuture<Popped> pop(PopMessage request, int bulkMessages, Connection consumer, BooleanSupplier allowed) {
         if (request.maxMessages() < 1 || request.maxMessages() > PopMessage.MAX_MESSAGES) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
@@ -146,11 +148,11 @@ public final class PopService implements MasterService {
         PopFilter filter = PopFilter.of(request.expressionType(), request.expression(), setup.filters);
         String sql = filter.sql();
         if (sql == null) {
-            return poll(request, filter, false, consumer, allowed);
+            return poll(request, bulkMessages, filter, false, consumer, allowed);
         }
         // An invalid expression is refused at once, not when the next message arrives.
         return CompletableFuture.supplyAsync(() -> setup.filters.get(sql), setup.filters.executor())
-                .thenCompose(compiled -> poll(request, filter, false, consumer, allowed));
+                .thenCompose(compiled -> poll(request, bulkMessages, filter, false, consumer, allowed));
     }
 
     /** Completes with whether a pop may find a message. */
@@ -168,17 +170,23 @@ public final class PopService implements MasterService {
                 null,
                 request.ordered(),
                 request.attemptId());
-        return poll(pop, PopFilter.ALL, true, consumer, () -> true).thenApply(found -> found.remaining() > 0);
+        return poll(pop, 0, PopFilter.ALL, true, consumer, () -> true).thenApply(found -> found.remaining() > 0);
     }
 
     private CompletableFuture<Popped> poll(
-            PopMessage request, PopFilter filter, boolean notifyOnly, Connection consumer, BooleanSupplier allowed) {
+            PopMessage request,
+            int bulkMessages,
+            PopFilter filter,
+            boolean notifyOnly,
+            Connection consumer,
+            BooleanSupplier allowed) {
         checkMaster();
         List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
         long waitMillis =
                 context.polls().isReleased() ? 0 : Math.max(0, Math.min(request.pollMillis(), MAX_POLL_MILLIS));
         long deadline = context.setup().clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        Poll poll = new Poll(request, filter, notifyOnly, deadline, consumer, allowed, new CompletableFuture<>());
+        Poll poll = new Poll(
+                request, bulkMessages, filter, notifyOnly, deadline, consumer, allowed, new CompletableFuture<>());
         if (ticking == null) {
             startTicking();
         }
@@ -205,14 +213,33 @@ public final class PopService implements MasterService {
         return current;
     }
 
+    /** Whether a user or a topic has a rate, of which one bulk pop could use minutes. */
+    boolean isRateLimited(@Nullable String user, String topic) {
+        return context.polls().limits().burstBytes(user, topic) != Integer.MAX_VALUE;
+    }
+
     /** Acknowledges messages of one delivery. Repeating it succeeds. Those with a valid receipt count in any case. */
     CompletableFuture<Void> ack(GroupQueue key, List<Long> offsets, long popTime) {
+        CompletableFuture<Void> done = addAck(key, offsets, popTime);
+        flush();
+        return done;
+    }
+
+    /** Writes the acknowledgements that were added. */
+    void flush() {
+        context.log().flush();
+    }
+
+    /** As {@link #ack}. A {@link #flush} must follow. */
+    CompletableFuture<Void> addAck(GroupQueue key, List<Long> offsets, long popTime) {
         checkMaster();
+        PopQueue queue = context.state().find(key);
+        long nowMillis = context.setup().clock.wallMillis();
         List<Long> held = new ArrayList<>(offsets.size());
         RequestFailed invalid = null;
         for (long offset : offsets) {
             try {
-                if (heldLease(key, offset, popTime) != null) {
+                if (heldLease(key, queue, offset, popTime, nowMillis) != null) {
                     held.add(offset);
                 }
             } catch (RequestFailed refusal) {
@@ -221,7 +248,7 @@ public final class PopService implements MasterService {
         }
         CompletableFuture<Void> done = held.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : context.log().commit(new PopChange.Ack(key, held, popTime)).thenAccept(applied -> {
+                : context.log().add(new PopChange.Ack(key, held, popTime)).thenAccept(applied -> {
                     Poller poller = findPoller(key.group(), key.topic());
                     if (poller != null) {
                         poller.acknowledged();
@@ -274,7 +301,16 @@ public final class PopService implements MasterService {
 
     /** The lease of a valid receipt; null if the message is already acknowledged. */
     private @Nullable Lease heldLease(GroupQueue key, long offset, long popTime) {
-        PopQueue queue = context.state().find(key);
+        return heldLease(
+                key,
+                context.state().find(key),
+                offset,
+                popTime,
+                context.setup().clock.wallMillis());
+    }
+
+    private static @Nullable Lease heldLease(
+            GroupQueue key, @Nullable PopQueue queue, long offset, long popTime, long nowMillis) {
         if (queue == null || offset < 0 || offset >= queue.position().cursor()) {
             throw invalidReceipt(key, offset, "the message was not delivered, or the group's offset was reset");
         }
@@ -282,7 +318,7 @@ public final class PopService implements MasterService {
         if (lease != null && lease.popTime() != popTime) {
             throw invalidReceipt(key, offset, "the message was delivered again");
         }
-        if (lease != null && lease.isExpired(context.setup().clock.wallMillis())) {
+        if (lease != null && lease.isExpired(nowMillis)) {
             throw invalidReceipt(key, offset, "its invisible time has expired; use a longer one, or extend it in time");
         }
         return lease;

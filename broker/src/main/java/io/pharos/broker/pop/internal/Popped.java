@@ -2,6 +2,9 @@ package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -19,6 +22,27 @@ record Popped(long popTime, List<Delivery> deliveries, long remaining, List<Read
      * @param retries earlier deliveries that count toward the retry limit
      */
     record Delivery(GroupQueue queue, MessageRecord record, int retries) {}
+
+    /** The records of the response. Neighbors in the log share a buffer if possible, so that large runs are not copied. */
+    List<ByteBuffer> body() {
+        List<ByteBuffer> parts = new ArrayList<>();
+        boolean deliversAllAsStored =
+                reads.stream().mapToInt(ReadResult::messages).sum() == deliveries.size()
+                        && deliveries.stream().allMatch(delivery -> delivery.retries == 0);
+        if (deliversAllAsStored) {
+            reads.forEach(read -> parts.addAll(read.buffers()));
+            return parts;
+        }
+        for (Delivery delivery : deliveries) {
+            MessageRecord record = delivery.record;
+            if (delivery.retries == 0) {
+                parts.add(record.bytes());
+            } else {
+                parts.addAll(Records.withReconsumeTimes(record, record.reconsumeTimes() + delivery.retries));
+            }
+        }
+        return parts;
+    }
 
     void release() {
         reads.forEach(ReadResult::release);

@@ -136,7 +136,7 @@ class PopModelTest {
         PopMessage request =
                 new PopMessage(GROUP, TOPIC, -1, max, invisibleMillis, waitMillis, 0, true, "TAG", "Aa", ordered, null);
         CompletableFuture<?> unused = world.service
-                .pop(request, new FakeConnection(1, world.clock), () -> true)
+                .pop(request, max % 2 == 0 ? max : 0, new FakeConnection(1, world.clock), () -> true)
                 .thenAccept(popped -> {
                     Set<String> batch = new HashSet<>();
                     popped.deliveries()
@@ -261,6 +261,7 @@ class PopModelTest {
     private CompletableFuture<Popped> popNow(String group, int max, long waitMillis) {
         CompletableFuture<Popped> result = world.service.pop(
                 new PopMessage(group, TOPIC, -1, max, 1_000, waitMillis, 0, true, null, null, false, null),
+                0,
                 new FakeConnection(1, world.clock),
                 () -> true);
         world.settle();

@@ -1,4 +1,4 @@
-/** Fields that Pharos adds to pull requests. */
+/** Fields that Pharos adds to pull and pop requests. */
 @NullMarked
 package io.pharos.protocol.internal.pull;
 

@@ -210,9 +210,8 @@ final class ListenerSettings {
         }
         if (annotation.pop()) {
             builder.usePop(defaults.popInvisibleTime());
-        } else {
-            builder.prefetchBytes(PharosProperties.bytes(defaults.prefetchSize()));
         }
+        builder.prefetchBytes(PharosProperties.bytes(defaults.prefetchSize()));
         if (timeout != null) {
             builder.listenerTimeout(timeout);
         }
