@@ -71,6 +71,7 @@
 
     <!-- The last line for Java 17. -->
     <aircompressor.version>2.0.3</aircompressor.version>
+    <amqp-client.version>5.38.0</amqp-client.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -323,6 +324,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.rabbitmq</groupId>
+        <artifactId>amqp-client</artifactId>
+        <version>${amqp-client.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>

@@ -43,6 +43,17 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.rabbitmq</groupId>
+      <artifactId>amqp-client</artifactId>
+      <exclusions>
+        <!-- The benchmark uses the client's default transport, which needs no Netty. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- bench/client adds the implementation at run time. -->
     <dependency>
       <groupId>org.apache.pulsar</groupId>
@@ -107,6 +118,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Must be last: it bundles its own copies of the gRPC API's classes. Only bench/queue runs with it. -->
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-client-java</artifactId>
+      <version>${rocketmq-client-java.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -137,6 +161,17 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/pharos.classpath</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>class-path-of-grpc-client</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>rocketmq-client-java</includeArtifactIds>
+              <outputFile>${project.build.directory}/grpc-client.classpath</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -3,6 +3,7 @@ package io.pharos.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,11 @@ final class KafkaSystem implements MessagingSystem {
 
     /** Each node has a copy of every partition. */
     KafkaSystem(String classPath, int copies) throws IOException {
+        this(classPath, copies, List.of());
+    }
+
+    /** {@code settings} are further lines of each node's configuration. */
+    KafkaSystem(String classPath, int copies, List<String> settings) throws IOException {
         this.classPath = classPath;
         String controller = "127.0.0.1:" + Server.freePort();
         String cluster = Uuid.randomUuid().toString();
@@ -55,6 +61,7 @@ final class KafkaSystem implements MessagingSystem {
                             "offsets.topic.replication.factor=1",
                             "group.initial.rebalance.delay.ms=0",
                             "log.dirs=" + (id == 1 ? store() : home.resolve("logs" + id))));
+            Files.write(config(id), settings, StandardOpenOption.APPEND);
             Server.command(
                     ClientBenchmark.JAVA,
                     "-cp",

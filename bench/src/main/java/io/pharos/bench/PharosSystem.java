@@ -58,6 +58,7 @@ final class PharosSystem implements MessagingSystem {
         PharosSystem system = new PharosSystem(launcher, master);
         for (int id = 1; id < copies; id++) {
             Map<String, String> slave = new HashMap<>(group);
+            slave.put("flushDiskType", settings.getOrDefault("flushDiskType", "ASYNC_FLUSH"));
             slave.putAll(Map.of("brokerRole", "SLAVE", "brokerId", Integer.toString(id)));
             slave.putAll(Map.of("bindAddress", "127.0.0.1", "metricsPort", "0", "namesrvAddr", system.address()));
             system.slaves.add(Server.start(
