@@ -61,7 +61,7 @@ final class Exemptions {
                     """),
             entry("Drains and fences", """
                     SKIP_DELAYED_MESSAGES LIST_TIMERS REMOVE_TIMERS SET_FENCE LIFT_FENCE LIST_FENCES
-                    WIPE_WRITE_PERM_OF_BROKER ADD_WRITE_PERM_OF_BROKER CHANGE_BROKER_ROSTER
+                    WIPE_WRITE_PERM_OF_BROKER ADD_WRITE_PERM_OF_BROKER
                     """),
             entry("Cleaning by mqadmin", """
                     CLEAN_EXPIRED_CONSUMEQUEUE CLEAN_UNUSED_TOPIC

@@ -1,12 +1,19 @@
 package io.pharos.app.generated;
 
 import io.pharos.app.generated.client.Clients;
+import io.pharos.app.generated.cluster.Outage;
 import io.pharos.app.generated.cluster.Settings;
 import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroup;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroupAsRelease49;
 import io.pharos.app.generated.step.LiteSteps.CreateLite;
+import io.pharos.app.generated.step.MachineSteps.StartBroker;
+import io.pharos.app.generated.step.MachineSteps.StopBroker;
+import io.pharos.app.generated.step.MembershipSteps.AddBroker;
+import io.pharos.app.generated.step.MembershipSteps.RemoveBroker;
+import io.pharos.app.generated.step.MembershipSteps.SendAcrossOutage;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
@@ -17,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -25,7 +33,11 @@ final class Generator {
     /** Long enough that starting and stopping the servers is not most of the cost. */
     private static final int STEPS = 150;
 
+    private static final Set<Class<?>> END_AN_OUTAGE =
+            Set.of(StartBroker.class, RemoveBroker.class, SendAcrossOutage.class);
+
     private final Dice dice;
+    private final Outage outage;
     private final int chainPercent;
 
     /** Each kind as often as its weight. */
@@ -35,6 +47,7 @@ final class Generator {
 
     private Generator(Topology topology, long seed) {
         dice = new Dice(seed, topology);
+        outage = Outage.of(topology, seed);
         chainPercent = dice.oneOf(20, 50, 80);
         for (StepKind kind : StepKinds.ALL) {
             // Without sends and consumers, or without a topology's own steps, a program would show little.
@@ -43,6 +56,7 @@ final class Generator {
                     && kind.topologies().size() < Topology.values().length;
             boolean isEssential = kind.type() == SendSingly.class || Step.Reading.class.isAssignableFrom(kind.type());
             if (kind.topologies().contains(topology)
+                    && !(outage == Outage.GROUP && END_AN_OUTAGE.contains(kind.type()))
                     && (isOwn || (dice.has(kind.feature()) && (isEssential || dice.chance(70))))) {
                 urn.addAll(Collections.nCopies(kind.weight() * dice.between(1, 3), kind));
             }
@@ -51,7 +65,7 @@ final class Generator {
 
     static Program generate(Topology topology, long seed) {
         Generator generator = new Generator(topology, seed);
-        return new Program(topology, generator.settings(), generator.steps());
+        return new Program(topology, generator.outage, generator.settings(), generator.steps());
     }
 
     private Map<String, String> settings() {
@@ -77,6 +91,11 @@ final class Generator {
         }
         if (dice.has(Feature.LITE_TOPICS)) {
             add(kindOf(CreateLite.class));
+        }
+        if (outage == Outage.GROUP) {
+            steps.add(new AddBroker("b"));
+            steps.add(new SendSingly(new QueueRef(dice.topic(), "b", 1), 3));
+            steps.add(new StopBroker("b"));
         }
         while (steps.size() < STEPS) {
             dice.chooseNames();

@@ -2,13 +2,21 @@ package io.pharos.app.generated;
 
 import static io.pharos.app.generated.cluster.Topology.TWO_GROUPS;
 
+import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
+import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
+import io.pharos.app.generated.step.GroupSteps.Resend;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
+import io.pharos.app.generated.step.MembershipSteps.AddBroker;
+import io.pharos.app.generated.step.MembershipSteps.RemoveBroker;
+import io.pharos.app.generated.step.MembershipSteps.SendAcrossOutage;
+import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
+import io.pharos.app.generated.step.PullSteps.Fail;
 import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.Step;
@@ -46,6 +54,27 @@ final class MembershipPrograms {
                     new ExtendTopic(TOPIC, true),
                     new SendSingly(new QueueRef(TOPIC, "b", 1), 3),
                     PULL),
+            "keys wait for their broker group, and move when it is removed",
+            program(
+                    PUSH,
+                    new UseClient(Clients.Kind.JAVA),
+                    new AddBroker("b"),
+                    new SendAcrossOutage(new QueueRef(TOPIC, "b", 0), false),
+                    new SendAcrossOutage(new QueueRef(TOPIC, "b", 1), true),
+                    new StopBroker("b"),
+                    new SendSingly(QUEUE, 1),
+                    new RemoveBroker("b", false),
+                    new SendSingly(QUEUE, 1),
+                    new AddBroker("b")),
+            "a broker group can be added after a pop has claimed a retry",
+            program(
+                    PUSH,
+                    new SendSingly(QUEUE, 1),
+                    PULL,
+                    new Fail(GROUP, 0, true),
+                    new Resend(GROUP),
+                    new Pop(GROUP, QUEUE, false, 1, false),
+                    new AddBroker("b")),
             "an extended topic keeps its settings",
             program(PUSH, new StartBroker("b"), new ExtendTopic(TOPIC, false)));
 

@@ -46,7 +46,8 @@ record Run(History history, List<Integer> taken, List<String> transcript, Disagr
         List<String> transcript = new ArrayList<>();
         List<Step> steps = Stream.concat(program.steps().stream(), FinalSteps.all().stream())
                 .toList();
-        Cluster cluster = program.topology().start(directory.resolve("servers"), program.settings(), model::now);
+        Cluster cluster = program.topology()
+                .start(directory.resolve("servers"), program.outage(), program.settings(), model::now);
         Function<Rule, Duration> patienceFor =
                 rule -> reported.contains(signature(rule, history)) ? SHORT_PATIENCE : patience;
         try (World world = new World(model, cluster, patienceFor)) {

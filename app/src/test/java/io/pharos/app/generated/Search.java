@@ -2,6 +2,7 @@ package io.pharos.app.generated;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.pharos.app.generated.cluster.Outage;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.base.Clock;
 import io.pharos.suite.internal.Soak;
@@ -123,7 +124,8 @@ final class Search {
         String replay = "./verify --test %s -Dtopology=%s -Dseed=%d -Dkeep=%s -Dpatience=2"
                 .formatted(test.getSimpleName(), topology, seed, keep);
         return new AssertionError(
-                "seed %d disagrees with the manual:%n%s%nReplay it with: %s".formatted(seed, run.report(), replay),
+                "seed %d, with the outage %s, disagrees with the manual:%n%s%nReplay it with: %s"
+                        .formatted(seed, Outage.of(topology, seed), run.report(), replay),
                 run.disagreement().getCause());
     }
 }

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.generated.cluster.Cluster;
+import io.pharos.app.generated.cluster.Outage;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.step.TopicSteps;
 import io.pharos.base.Clock;
@@ -68,8 +69,8 @@ class StepCoverageTest {
 
     /** A broker lists the attributes of all its features when it refuses an unknown one. */
     private static List<String> supportedAttributes(Path directory) {
-        try (Cluster cluster =
-                Topology.SINGLE.start(directory.resolve("servers"), Program.SMALL_FILES, Clock.system()::wallMillis)) {
+        try (Cluster cluster = Topology.SINGLE.start(
+                directory.resolve("servers"), Outage.NONE, Program.SMALL_FILES, Clock.system()::wallMillis)) {
             BrokerClient broker = new Discovery(cluster.admin()).broker("a");
             String refusal = catchThrowable(
                             () -> broker.putTopic(TopicAdmin.defaults("orders").withAttributes(Map.of("unknown", "1"))))

@@ -27,6 +27,10 @@ import io.pharos.app.generated.step.MachineSteps.MoveMaster;
 import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
+import io.pharos.app.generated.step.MembershipSteps.AddBroker;
+import io.pharos.app.generated.step.MembershipSteps.AttemptWhileDown;
+import io.pharos.app.generated.step.MembershipSteps.RemoveBroker;
+import io.pharos.app.generated.step.MembershipSteps.SendAcrossOutage;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.AcknowledgeAll;
 import io.pharos.app.generated.step.PopSteps.Pop;
@@ -103,6 +107,7 @@ import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
@@ -114,7 +119,14 @@ import java.util.stream.Stream;
 /** All steps that programs are made of. A feature adds its own here. */
 final class StepKinds {
     static final List<StepKind> ALL = Stream.of(
-                    producers(), consumers(), operators(), repairs(), machines(), views(), FeatureKinds.ALL)
+                    producers(),
+                    consumers(),
+                    operators(),
+                    repairs(),
+                    machines(),
+                    membership(),
+                    views(),
+                    FeatureKinds.ALL)
             .flatMap(List::stream)
             .toList();
 
@@ -342,6 +354,40 @@ final class StepKinds {
                         .needs(Reading.class)
                         .showsIn(Sending.class, Reading.class, Reading.class)
                         .only(Topology.SINGLE, Topology.ELECTED, Topology.TWO_REGIONS));
+    }
+
+    private static List<StepKind> membership() {
+        return Stream.of(
+                        kind(AddBroker.class, 4, dice -> new AddBroker("b")).showsIn(Sending.class, Reading.class),
+                        kind(
+                                        RemoveBroker.class,
+                                        1,
+                                        dice -> new RemoveBroker("b", dice.chance(30)),
+                                        ChangeBrokerRoster.SPEC)
+                                .needs(StopBroker.class)
+                                .showsIn(Sending.class),
+                        kind(
+                                        SendAcrossOutage.class,
+                                        1,
+                                        dice -> new SendAcrossOutage(
+                                                new QueueRef(
+                                                        dice.topic(),
+                                                        "b",
+                                                        dice.queue().id()),
+                                                dice.flip()))
+                                .showsIn(Reading.class),
+                        kind(AttemptWhileDown.class, 3, StepKinds::attemptWhileDown)
+                                .showsIn(Reading.class))
+                .map(kind -> kind.only(Topology.TWO_GROUPS))
+                .toList();
+    }
+
+    private static AttemptWhileDown attemptWhileDown(Dice dice) {
+        return new AttemptWhileDown(dice.any(List.of(
+                new Reset(dice.group(), dice.topic(), Reset.Target.LATEST),
+                new Purge(dice.topic(), false),
+                new Forget(dice.group(), dice.topic()),
+                new DeleteGroup(dice.group()))));
     }
 
     private static List<StepKind> views() {

@@ -17,6 +17,7 @@ import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.message.TopicType;
+import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -161,6 +162,8 @@ public final class MetadataCopy {
             TopicConfig known = topics.get(name);
             if ((known == null || known.permission() == TopicExtension.CLOSED)
                     && wanted.test(name)
+                    // Only a broker can create the retry topic of a popped topic, which it does when it needs one.
+                    && !(name.startsWith(Names.RETRY) && Names.topicProblem(name) != null)
                     && !ResourceNames.isSystemTopic(name, source.ref())) {
                 TopicConfig copy = TopicAdmin.withoutInactiveRetention(source, topic, target);
                 topics.put(name, copy);

@@ -73,7 +73,7 @@ public final class Clients implements AutoCloseable {
 
     private List<?> routes() {
         return model.topics().stream()
-                .map(topic -> List.of(topic, route(topic.name())))
+                .map(topic -> List.of(topic, route(topic.name()), keyLayout(topic.name())))
                 .toList();
     }
 
@@ -83,6 +83,9 @@ public final class Clients implements AutoCloseable {
             java.close();
             javaRoutes = null;
         }
+        model.topics().stream()
+                .filter(topic -> topic.brokers().size() > 1)
+                .forEach(topic -> cachedRoutes.put(topic.name(), List.of()));
         cachedRoutes.replaceAll(
                 (name, cached) -> model.topic(name) != null && cached.equals(route(name)) ? cached : List.of());
     }
@@ -105,7 +108,7 @@ public final class Clients implements AutoCloseable {
 
     private void awaitRoute(String topic) {
         GetRouteInfo request = new GetRouteInfo(topic, true, false, null);
-        for (String server : cluster.admin().nameServers()) {
+        for (String server : cluster.nameServers()) {
             Patience.until(
                     "the name servers have the route of " + topic,
                     () -> route(topic).size()

@@ -75,6 +75,15 @@ public final class JavaClient implements Producer, AutoCloseable {
     /** Sends one message that is no half message. An ordering key chooses its queue. */
     @Override
     public Send.Receipt send(Send send, long now) {
+        return receiptOf(send, producer().send(messageOf(send, now)));
+    }
+
+    /** As {@link #send}, without waiting. */
+    public CompletableFuture<Send.Receipt> sendAsync(Send send, long now) {
+        return producer().sendAsync(messageOf(send, now)).thenApply(receipt -> receiptOf(send, receipt));
+    }
+
+    private io.pharos.client.message.Message messageOf(Send send, long now) {
         Message content = send.messages().get(0);
         List<QueueRef> route = keyLayouts.apply(send.queue().topic());
         String orderingKey = IntStream.iterate(0, key -> key + 1)
@@ -92,9 +101,11 @@ public final class JavaClient implements Producer, AutoCloseable {
         } else if (send.timing() == Send.Timing.TIMED) {
             message = message.withDeliveryTime(Instant.ofEpochMilli(now + Model.minutes(send.minutes())));
         }
-        SendReceipt receipt = producer()
-                .send(send.idempotencyKey() == null ? message : message.withIdempotencyKey(send.idempotencyKey()));
-        Rule.SEND.expect(
+        return send.idempotencyKey() == null ? message : message.withIdempotencyKey(send.idempotencyKey());
+    }
+
+    private static Send.Receipt receiptOf(Send send, SendReceipt receipt) {
+        Rule.KEYS.expect(
                 "the broker group", receipt.queue().brokerName(), send.queue().broker());
         return new Send.Receipt(
                 receipt.messageId(), receipt.queue().queueId(), receipt.queueOffset(), receipt.recallHandle());

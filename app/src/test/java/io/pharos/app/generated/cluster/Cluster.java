@@ -23,6 +23,15 @@ public abstract class Cluster implements AutoCloseable {
         return servers.admin();
     }
 
+    public Outage outage() {
+        return servers.outage();
+    }
+
+    /** The addresses of the name servers that run. */
+    public List<String> nameServers() {
+        return servers.nameServers();
+    }
+
     /** That of the super user; null if the brokers have no users. */
     public Credential credential() {
         return servers.credential();
@@ -103,6 +112,11 @@ public abstract class Cluster implements AutoCloseable {
         throw new UnsupportedOperationException("this topology has one broker group");
     }
 
+    /** Deletes all that a stopped group has stored. It is new when it starts again. */
+    public void discard(String broker) {
+        throw new UnsupportedOperationException("this topology has one broker group");
+    }
+
     /** Runs an action, and then a disaster that loses all that a group has stored since the action began. */
     public void losing(String broker, Runnable action) {
         throw new UnsupportedOperationException("this topology loses nothing");
@@ -122,11 +136,31 @@ public abstract class Cluster implements AutoCloseable {
     void awaitServing(String broker) {
         Patience.until("group " + broker + " is in the routes", () -> {
             Partial<Map<String, ClusterInfo>> views = new Discovery(admin()).views();
-            views.requireComplete();
-            return views.value().values().stream()
-                    .allMatch(view -> masterAddress(broker)
-                            .equals(view.brokers().get(broker).addresses().get(0L)));
+            return views.value().keySet().containsAll(nameServers())
+                    && views.value().values().stream()
+                            .allMatch(view -> masterAddress(broker)
+                                    .equals(view.brokers()
+                                            .get(broker)
+                                            .addresses()
+                                            .get(0L)));
         });
+    }
+
+    /** Stops a slave for good, once the name servers have it. */
+    void loseSlave(Node slave) {
+        awaitListed(slave, true);
+        slave.stop();
+        servers.nodes().remove(slave);
+        awaitListed(slave, false);
+    }
+
+    private void awaitListed(Node node, boolean isListed) {
+        Patience.until(
+                "the slave has come or gone",
+                () -> new Discovery(admin())
+                        .views().value().values().stream()
+                                .allMatch(view ->
+                                        view.brokers().get("a").addresses().containsValue(node.address()) == isListed));
     }
 
     /** An entry of a broker's runtime info; empty if it has none. */

@@ -3,14 +3,14 @@ package io.pharos.app.generated.cluster;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import java.util.List;
 
-/** A controller, and one broker group of two replicas. */
+/** A controller, and one broker group of two running replicas. */
 final class ElectedGroup extends Cluster {
     private final String controller;
 
     ElectedGroup(Servers servers) {
         super(servers);
         controller = servers.startController();
-        for (int replica = 0; replica < 2; replica++) {
+        for (int replica = 0; replica < (outage() == Outage.SLAVE ? 3 : 2); replica++) {
             Node node = servers.addNode(
                     "brokerName=a enableControllerMode=true minInSyncReplicas=1 controllerAddr=" + controller);
             node.start();
@@ -19,6 +19,9 @@ final class ElectedGroup extends Cluster {
                     () -> !info(node, "pharosReplicaId").equals("0"));
         }
         awaitServing("a");
+        if (outage() == Outage.SLAVE) {
+            loseSlave(slave());
+        }
     }
 
     @Override

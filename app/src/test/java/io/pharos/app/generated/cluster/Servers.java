@@ -35,14 +35,17 @@ final class Servers implements AutoCloseable {
     private static final String DELAY_LEVELS = "1m 2m 3m 4m 5m 6m";
 
     private final Path directory;
+    private final Outage outage;
     private final Map<String, String> brokerSettings;
     private final List<NameServer> nameServers = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
     private final Clock clock;
     private AdminClient admin;
+    private int nodesAdded;
 
-    Servers(Path directory, Map<String, String> brokerSettings, LongSupplier wallMillis) {
+    Servers(Path directory, Outage outage, Map<String, String> brokerSettings, LongSupplier wallMillis) {
         this.directory = directory;
+        this.outage = outage;
         this.brokerSettings = brokerSettings;
         clock = new Clock() {
             @Override
@@ -83,13 +86,25 @@ final class Servers implements AutoCloseable {
     Node addNode(String settings) {
         Map<String, String> flags = parse(BROKER + ownCredential() + " " + settings);
         flags.putAll(brokerSettings);
-        flags.replace(
-                "tieredStoreUrl", Settings.OWN_TIER, "file://" + directory.resolve("tier-" + flags.get("brokerName")));
+        flags.replace("tieredStoreUrl", Settings.OWN_TIER, "file://" + tierOf(flags.get("brokerName")));
         flags.put("messageDelayLevel", DELAY_LEVELS);
         flags.put("namesrvAddr", String.join(";", admin().nameServers()));
-        Node node = new Node(directory.resolve("broker" + nodes.size()), flags, clock);
+        Node node = new Node(directory.resolve("broker" + nodesAdded++), flags, clock);
         nodes.add(node);
         return node;
+    }
+
+    Path tierOf(String broker) {
+        return directory.resolve("tier-" + broker);
+    }
+
+    Outage outage() {
+        return outage;
+    }
+
+    /** The addresses of the name servers that run. */
+    List<String> nameServers() {
+        return nameServers.stream().map(NameServer::address).toList();
     }
 
     /** That of the super user; null if the brokers have no users. */
@@ -111,8 +126,10 @@ final class Servers implements AutoCloseable {
 
     AdminClient admin() {
         if (admin == null) {
-            List<String> addresses =
-                    nameServers.stream().map(NameServer::address).toList();
+            List<String> addresses = new ArrayList<>(nameServers());
+            if (outage == Outage.NAME_SERVER) {
+                addresses.add(0, "127.0.0.1:" + TestPorts.reserve());
+            }
             admin = new AdminClient(new AdminConfig(addresses, Patience.LONG, null, credential()), clock);
         }
         return admin;

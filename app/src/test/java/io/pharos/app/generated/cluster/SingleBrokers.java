@@ -13,6 +13,11 @@ final class SingleBrokers extends Cluster {
         super(servers);
         servers.startNameServer("");
         start("a");
+        if (outage() == Outage.SLAVE) {
+            Node slave = servers.addNode("brokerName=a brokerId=1 brokerRole=SLAVE");
+            slave.start();
+            loseSlave(slave);
+        }
     }
 
     @Override
@@ -41,6 +46,12 @@ final class SingleBrokers extends Cluster {
                 () -> new Discovery(admin())
                         .views().value().values().stream()
                                 .noneMatch(view -> view.brokers().containsKey(broker)));
+    }
+
+    @Override
+    public void discard(String broker) {
+        servers.nodes().remove(nodes.remove(broker));
+        Directories.delete(servers.tierOf(broker));
     }
 
     /** A power failure, before which nothing more was flushed. */

@@ -19,8 +19,8 @@ public enum Topology {
     }
 
     /** Starts the servers in a new directory, which closing the cluster deletes. */
-    public Cluster start(Path directory, Map<String, String> brokerSettings, LongSupplier wallMillis) {
-        Servers servers = new Servers(directory, brokerSettings, wallMillis);
+    public Cluster start(Path directory, Outage outage, Map<String, String> brokerSettings, LongSupplier wallMillis) {
+        Servers servers = new Servers(directory, outage, brokerSettings, wallMillis);
         try {
             return switch (this) {
                 case SINGLE, TWO_GROUPS -> new SingleBrokers(servers);

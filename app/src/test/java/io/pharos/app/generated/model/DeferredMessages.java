@@ -52,6 +52,10 @@ public final class DeferredMessages {
         }
     }
 
+    void brokerRemoved(String broker) {
+        all.removeIf(message -> message.send().queue().broker().equals(broker));
+    }
+
     /** Deleting a topic drops its timers, and rolls back its transactions. */
     void deleted(Topic topic) {
         all.stream()

@@ -261,7 +261,7 @@ public final class Group {
     }
 
     /** A group that runs, or has offsets in a topic, gets offsets in the queues of a broker group that is added. */
-    public void extended(Topic topic, List<Queue> added, long now) {
+    void extended(Topic topic, List<Queue> added, long now) {
         if (!members.isEmpty() || topic.queues().stream().anyMatch(positions::containsKey)) {
             added.forEach(queue -> positionOrFirst(queue, now));
         }
@@ -287,6 +287,12 @@ public final class Group {
         receipts.removeIf(lease -> topic.queues().contains(lease.position().queue()));
         received.removeIf(message -> topic.queues().contains(message.origin()));
         retries.deleted(topic);
+    }
+
+    void brokerRemoved(String broker) {
+        positions.keySet().removeIf(queue -> queue.ref().broker().equals(broker));
+        receipts.removeIf(lease -> lease.position().queue().ref().broker().equals(broker));
+        retries.brokerRemoved(broker);
     }
 
     public boolean hasUnacknowledged() {

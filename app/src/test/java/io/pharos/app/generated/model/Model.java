@@ -128,6 +128,22 @@ public final class Model {
         topics.put(name, topic);
     }
 
+    /** Gives a topic queues on a broker group, unless it has them. */
+    public void extend(Topic topic, String broker) {
+        if (!topic.brokers().contains(broker)) {
+            topic.extendTo(broker, now());
+            groups().forEach(group -> group.extended(topic, topic.queuesOn(broker), now()));
+        }
+    }
+
+    /** A broker group has left with all that it has stored. No pull consumer may run. */
+    public void removeBroker(String broker) {
+        topics().forEach(topic -> topic.removeFrom(broker));
+        groups().forEach(group -> group.brokerRemoved(broker));
+        deferred.brokerRemoved(broker);
+        sends.removeIf(send -> send.queue().broker().equals(broker));
+    }
+
     public void deleteTopic(String name) {
         Topic topic = topics.remove(name);
         release("Topic:" + name);

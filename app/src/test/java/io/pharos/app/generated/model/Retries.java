@@ -84,6 +84,11 @@ public final class Retries {
                 : retry);
     }
 
+    void brokerRemoved(String broker) {
+        waiting.removeIf(retry -> retry.failed().broker().equals(broker));
+        deadLetters.removeIf(failed -> failed.broker().equals(broker));
+    }
+
     /** A topic's retries end with it. Dead letters belong to the group, and stay. */
     void deleted(Topic topic) {
         waiting.removeIf(retry -> topic.queues().contains(retry.failed().origin()));

@@ -25,6 +25,7 @@ public enum Rule {
     LAG("A group's offsets and lag show what it is owed.", "start/concepts.md"),
     TOPIC("A topic's description and route show its settings and messages.", "start/cli.md"),
     MEMBERS("A command reports each broker group that it has missed.", "cluster/nameserver.md"),
+    KEYS("A key stays with its broker group while that is a member.", "cluster/nameserver.md"),
     LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
     PRIORITY("A pop is filled from the highest priority down.", "applications/priorities.md"),
     FILTER("A filter selects exactly the messages that match it.", "applications/filters.md"),
@@ -37,7 +38,7 @@ public enum Rule {
     RIGHTS("The most specific entry of an enabled user decides, at once.", "security/users.md"),
     QUOTA("A quota is kept, and rejects no request within it.", "security/quotas.md"),
     DRAIN("A drain waits for unconsumed and waiting messages.", "operations/drain.md"),
-    HEALTH("The doctor finds nothing in a healthy cluster.", "start/cli.md");
+    HEALTH("The doctor finds the servers that are down, and nothing else.", "start/cli.md");
 
     private final String promise;
     private final String page;

@@ -102,6 +102,11 @@ public final class Topic {
         }
     }
 
+    void removeFrom(String broker) {
+        windows.remove(broker);
+        queues.removeIf(queue -> queue.ref().broker().equals(broker));
+    }
+
     public void change(Settings next, long now) {
         if (next.dedupMinutes() < settings.dedupMinutes()) {
             windows.values().forEach(window -> window.shorten(next.dedupMinutes()));

@@ -83,6 +83,10 @@ public final class MachineSteps {
         @Override
         public void run(World world) {
             world.cluster.start(broker);
+            afterStart(world);
+        }
+
+        static void afterStart(World world) {
             for (Group group : world.model.groups()) {
                 World.succeed(new GroupAdmin(world.admin()).create(Scope.ALL, group.name(), group.maxRetries()));
             }

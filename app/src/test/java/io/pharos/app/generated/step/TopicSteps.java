@@ -89,13 +89,7 @@ public final class TopicSteps {
             TopicChange options =
                     withOptions ? optionsOf(extended.settings()) : new TopicChange(null, null, null, null, Map.of());
             World.succeed(new TopicAdmin(world.admin()).create(Scope.ALL, topic, options));
-            long now = world.model.now();
-            for (String broker : world.cluster.brokers()) {
-                if (!extended.brokers().contains(broker)) {
-                    extended.extendTo(broker, now);
-                    world.model.groups().forEach(group -> group.extended(extended, extended.queuesOn(broker), now));
-                }
-            }
+            world.cluster.brokers().forEach(broker -> world.model.extend(extended, broker));
             new ViewSteps.DescribeTopic(topic).run(world);
         }
     }

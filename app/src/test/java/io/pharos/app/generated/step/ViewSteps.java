@@ -16,6 +16,7 @@ import io.pharos.admin.internal.message.TransactionAdmin;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.generated.client.Messages;
+import io.pharos.app.generated.cluster.Outage;
 import io.pharos.app.generated.cluster.Settings;
 import io.pharos.app.generated.model.Deferred;
 import io.pharos.app.generated.model.Delivery;
@@ -32,6 +33,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.RouteCodec;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +107,7 @@ public final class ViewSteps {
             return world
                     .admin()
                     .find(
-                            world.admin().nameServers().get(0),
+                            world.cluster.nameServers().get(0),
                             new GetRouteInfo(topic, true, false, null),
                             ResponseCode.TOPIC_NOT_EXIST,
                             RouteCodec::decode)
@@ -315,11 +317,6 @@ public final class ViewSteps {
         }
 
         @Override
-        public boolean isPossible(World world) {
-            return world.areAllUp();
-        }
-
-        @Override
         public void check(World world) {
             List<Finding> findings = new Doctor(world.admin())
                     .examine().stream()
@@ -327,7 +324,25 @@ public final class ViewSteps {
                             // No log is as small as that limit.
                             .filter(finding -> !finding.problem().contains("exceeds tieredLocalBytes"))
                             .toList();
-            Rule.HEALTH.expect("the findings", findings, List.of());
+            Rule.HEALTH.check(
+                    findings.stream()
+                            .map(Finding::check)
+                            .collect(Collectors.toSet())
+                            .equals(outages(world)),
+                    () -> "the findings: " + findings + ", but the model has " + outages(world));
+        }
+
+        private static Set<Finding.Check> outages(World world) {
+            Set<Finding.Check> checks = EnumSet.noneOf(Finding.Check.class);
+            if (!world.areAllUp()) {
+                checks.add(Finding.Check.GROUP_DOWN);
+            }
+            if (world.cluster.outage() == Outage.NAME_SERVER) {
+                checks.add(Finding.Check.UNREACHABLE);
+            } else if (world.cluster.outage() == Outage.SLAVE) {
+                checks.add(Finding.Check.REPLICATION);
+            }
+            return checks;
         }
     }
 
