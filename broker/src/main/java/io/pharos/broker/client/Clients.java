@@ -5,6 +5,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.broker.client.internal.ReadPositions;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.pull.PullGroups.Subscribed;
+import io.pharos.broker.role.internal.MasterService;
 import io.pharos.protocol.broker.GetAllProducerInfo;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ public final class Clients {
     private final ReadPositions positions;
     private final Memberships memberships;
     private final SessionLifecycle lifecycle;
+    private volatile BiConsumer<String, String> unregistered = (group, clientId) -> {};
 
     /**
      * Creates an empty registry.
@@ -89,6 +92,16 @@ public final class Clients {
     /** Restores the members from before a restart. Must be called before clients connect. */
     public void expect(List<Away> members) {
         restored.expect(members);
+    }
+
+    /** Tells the restored members' timeout whether the broker is the master. Not part of the public API. */
+    public MasterService masterService() {
+        return restored;
+    }
+
+    /** Sets the listener for the group and id of each consumer that has unregistered. It must not block. Not part of the public API. */
+    public void onUnregistered(BiConsumer<String, String> listener) {
+        unregistered = listener;
     }
 
     /**
@@ -159,7 +172,12 @@ public final class Clients {
     /** Removes a client from a producer group, a consumer group or both. Groups that it is not in are ignored. */
     public void unregister(
             String clientId, @Nullable String producer, @Nullable String consumer, Connection connection) {
+        boolean wasMember = consumer != null
+                && (restored.ids(consumer).contains(clientId) || member(consumer, connection.id()) != null);
         lifecycle.unregister(clientId, producer, consumer, connection);
+        if (consumer != null && wasMember) {
+            unregistered.accept(consumer, clientId);
+        }
     }
 
     /** Removes the clients of a connection that has closed for any reason. */

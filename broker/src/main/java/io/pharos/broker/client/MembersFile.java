@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.base.Scheduler;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.frame.RequestFailed;
@@ -22,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,9 @@ public final class MembersFile {
     /** The age at which the file is rewritten even if the members are unchanged. */
     private static final Duration REFRESH_PERIOD = Duration.ofMinutes(1);
 
+    /** Consumers that stop together cost one write. */
+    private static final Duration REMOVAL_DELAY = Duration.ofMillis(100);
+
     /** Heartbeat data may use a third of the heap, and is three times as large in JSON. */
     private static final int MAX_BYTES = 8 << 20;
 
@@ -53,6 +59,11 @@ public final class MembersFile {
 
     private final GenerationalFile file;
     private final Clock clock;
+
+    /** The group and client id of the members that have unregistered, and may still be in the file. */
+    private final Set<List<String>> unregistered = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean isRemovalScheduled = new AtomicBoolean();
 
     // Guarded by this.
     private List<Away> saved = List.of();
@@ -77,10 +88,35 @@ public final class MembersFile {
         }
     }
 
-    /** Persists the members for the last time. Members that leave later do so because the broker stops. */
+    /** Persists the members for the last time. Members that disconnect later do so because the broker stops. */
     public synchronized void noteLast(List<Away> members) {
         isLast = true;
         save(members);
+    }
+
+    /**
+     * Removes a member that has unregistered soon, also after {@link #noteLast}. Does not block. Not part of the public API.
+     *
+     * @param disk may block
+     */
+    public void remove(String group, String clientId, Scheduler disk) {
+        unregistered.add(List.of(group, clientId));
+        if (isRemovalScheduled.compareAndSet(false, true)) {
+            Scheduler.Cancellation unused = disk.schedule(REMOVAL_DELAY, this::flush);
+        }
+    }
+
+    /** Writes the pending removals. Not part of the public API. */
+    public synchronized void flush() {
+        isRemovalScheduled.set(false);
+        Set<List<String>> gone = Set.copyOf(unregistered);
+        unregistered.removeAll(gone);
+        List<Away> rest = saved.stream()
+                .filter(member -> !gone.contains(List.of(member.membership().group(), member.clientId())))
+                .toList();
+        if (rest.size() < saved.size()) {
+            save(rest);
+        }
     }
 
     private void save(List<Away> members) {
@@ -129,10 +165,12 @@ public final class MembersFile {
      * Loads the members of the previous run. Returns none after a long downtime, or if the file is missing or
      * unreadable.
      */
-    public List<Away> load() {
+    public synchronized List<Away> load() {
         try {
             Optional<byte[]> content = file.load().content();
-            return content.isPresent() ? read(new String(content.get(), UTF_8).split("\n", -1)) : List.of();
+            saved = content.isPresent() ? read(new String(content.get(), UTF_8).split("\n", -1)) : List.of();
+            savedNanos = clock.monotonicNanos() - REFRESH_PERIOD.toNanos();
+            return saved;
         } catch (IOException | RequestFailed | NumberFormatException unreadable) {
             LOG.warn(
                     "restoring the consumers of the previous run failed file=[{}] reason=[{}]",

@@ -2,6 +2,7 @@ package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.pull.PullGroups.Subscribed;
+import io.pharos.broker.role.internal.MasterService;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.store.QueueName;
 import java.time.Duration;
@@ -22,15 +23,19 @@ import org.jspecify.annotations.Nullable;
  * them, other members would take their queues, and new messages would be consumed twice.
  *
  * <p>A restored member is removed if none of its queues is accessed within a timeout. Only access from unregistered
- * connections counts, because registered clients pull for themselves.
+ * connections counts, because registered clients pull for themselves. A slave does not see which queues a member has. For its
+ * members, any queue of the group counts, and the timeout starts when the broker becomes the master.
  *
  * <p>Thread-safe; costs one field read when no member is expected.
  */
-final class RestoredMembers {
+final class RestoredMembers implements MasterService {
     private static final Duration ACCESS_TIMEOUT = Duration.ofSeconds(6);
 
     /** Apache RocketMQ's clients send a heartbeat every 30 s. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(35);
+
+    /** Stands for every queue of a group whose members have no recorded queue. */
+    private static final QueueName ANY_QUEUE = new QueueName("", -1);
 
     private final Clock clock;
 
@@ -48,6 +53,9 @@ final class RestoredMembers {
 
     private volatile boolean isExpecting;
     private volatile long sinceNanos;
+
+    /** Null on a slave. */
+    private volatile @Nullable Long masterSinceNanos;
 
     RestoredMembers(Clock clock) {
         this.clock = clock;
@@ -79,12 +87,29 @@ final class RestoredMembers {
                 }
             });
         }
+        Set<String> withQueues = members.stream()
+                .filter(member -> !member.queues().isEmpty())
+                .map(member -> member.membership().group())
+                .collect(Collectors.toSet());
         consumed = members.stream()
-                .flatMap(member -> member.queues().stream()
-                        .map(queue -> new GroupQueue(member.membership().group(), queue)))
+                .flatMap(member -> (withQueues.contains(member.membership().group())
+                                ? member.queues()
+                                : Set.of(ANY_QUEUE))
+                        .stream()
+                                .map(queue -> new GroupQueue(member.membership().group(), queue)))
                 .collect(Collectors.toUnmodifiableSet());
         sinceNanos = clock.monotonicNanos();
         isExpecting = !groups.isEmpty();
+    }
+
+    @Override
+    public void start() {
+        masterSinceNanos = clock.monotonicNanos();
+    }
+
+    @Override
+    public void stop() {
+        masterSinceNanos = null;
     }
 
     /** Records a pull from a queue or an offset commit in it. */
@@ -92,7 +117,8 @@ final class RestoredMembers {
         if (ids(group).isEmpty()) {
             return;
         }
-        GroupQueue queue = new GroupQueue(group, new QueueName(topic, queueId));
+        GroupQueue any = new GroupQueue(group, ANY_QUEUE);
+        GroupQueue queue = consumed.contains(any) ? any : new GroupQueue(group, new QueueName(topic, queueId));
         if (consumed.contains(queue)) {
             accessed.computeIfAbsent(connectionId, id -> ConcurrentHashMap.newKeySet())
                     .add(queue);
@@ -163,7 +189,14 @@ final class RestoredMembers {
         return changed;
     }
 
-    private static boolean isAbsent(String group, Away member, Set<GroupQueue> accessedByUnregistered) {
+    private boolean isAbsent(String group, Away member, Set<GroupQueue> accessedByUnregistered) {
+        GroupQueue any = new GroupQueue(group, ANY_QUEUE);
+        if (consumed.contains(any)) {
+            Long since = masterSinceNanos;
+            return since != null
+                    && clock.monotonicNanos() - since >= ACCESS_TIMEOUT.toNanos()
+                    && !accessedByUnregistered.contains(any);
+        }
         return !member.queues().isEmpty()
                 && member.queues().stream()
                         .noneMatch(queue -> accessedByUnregistered.contains(new GroupQueue(group, queue)));

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,47 @@ class RestoredMembersTest {
         world.advance(Duration.ofSeconds(7));
 
         assertThat(listed()).as("half of the queues would not be consumed").containsExactly("again");
+    }
+
+    /** A slave knows no queues of its members, and misses those that unregister while it restarts. */
+    @Test
+    void newMasterRemovesAMemberThatLeftWhileItRestartedAsASlave() {
+        Membership membership = ClientWorld.member("g", ALL);
+        world.clients.expect(List.of(new Away("a", membership, Set.of()), new Away("gone", membership, Set.of())));
+        world.advance(Duration.ofSeconds(10));
+        assertThat(listed()).as("nobody pulls from a slave").containsExactly("a", "gone");
+
+        world.clients.masterService().start();
+        world.advance(Duration.ofSeconds(5));
+        FakeConnection a = world.connect();
+        world.clients.asked("g", "t", 2, a.id());
+        world.advance(Duration.ofSeconds(3));
+        assertThat(listed()).as("either of them may have pulled").containsExactly("a", "gone");
+
+        world.beat(a, "a", "g");
+        world.advance(Duration.ofSeconds(2));
+        assertThat(listed()).containsExactly("a");
+        assertThat(world.notified).containsKey(a.id());
+    }
+
+    @Test
+    void memberThatUnregistersLeavesTheFileAtOnceAlsoDuringAStop(@TempDir Path folder) {
+        Supplier<MembersFile> open = () -> new MembersFile(folder.resolve("members"), FileOps.system(), world.clock);
+        open.get().noteLast(List.of(away("restored", 0), away("b", 1), away("c", 2)));
+        MembersFile file = open.get();
+        world.clients.expect(file.load());
+        world.clients.onUnregistered((group, id) -> file.remove(group, id, world.scheduler));
+        FakeConnection b = world.connect();
+        world.beat(b, "b", "g");
+
+        world.clients.unregister("restored", null, "g", world.connect());
+        world.advance(Duration.ofMillis(100));
+        assertThat(open.get().load()).extracting(Away::clientId).containsExactly("b", "c");
+
+        file.noteLast(world.clients.members(Map.of()));
+        world.clients.unregister("b", null, "g", b);
+        file.flush();
+        assertThat(open.get().load()).extracting(Away::clientId).containsExactly("c");
     }
 
     @Test

@@ -113,6 +113,8 @@ public final class ClientsFeature implements Feature {
             });
         }
         clients.expect(members.load());
+        clients.onUnregistered((group, clientId) -> members.remove(group, clientId, background));
+        broker.masterService(clients.masterService());
         broker.onConnectionClosed(clients::closed);
         broker.metrics(metrics -> {
             new ConnectionMetrics(metrics, clients).register();
@@ -124,6 +126,7 @@ public final class ClientsFeature implements Feature {
             background.every(MEMBERS_PERIOD, () -> members.note(this::currentMembers));
         });
         broker.onStop(StopStage.LEAVE, report -> members.noteLast(currentMembers()));
+        broker.onStop(StopStage.QUIESCE, report -> members.flush());
     }
 
     private List<Away> currentMembers() {
