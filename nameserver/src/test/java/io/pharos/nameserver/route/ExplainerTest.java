@@ -205,7 +205,7 @@ class ExplainerTest {
                 List.of(new Member(0, "a:10911", "", List.of(), null, false, true)),
                 Map.of("orders", new QueueData("a", 4, 4, 6, 0)),
                 Map.of());
-        get(server.routes.restore(List.of(group), Duration.ofSeconds(30)));
+        get(server.routes.restore(new RouteSnapshot(List.of(group), List.of()), Duration.ofSeconds(30)));
         server.clock.advance(Duration.ofSeconds(1));
 
         assertThat(brokerOf("a").members())

@@ -114,13 +114,13 @@ class MissingTopicDiagnoserTest {
         Member member = new Member(0, "a:10911", "", List.of(), null, false, true);
         RestoredGroup group = new RestoredGroup(
                 "c1", "a", null, false, List.of(member), Map.of("orders", new QueueData("a", 4, 4, 6, 0)), Map.of());
-        get(server.routes.restore(List.of(group), Duration.ofSeconds(30)));
+        get(server.routes.restore(new RouteSnapshot(List.of(group), List.of()), Duration.ofSeconds(30)));
         server.pass(Duration.ofSeconds(31));
         assertThat(cause("orders"))
                 .isEqualTo("it left broker[a] 1 s ago: the broker did not come back after the name server's restart");
 
         RoutesFixture moved = new RoutesFixture();
-        get(moved.routes.restore(List.of(group), Duration.ofSeconds(30)));
+        get(moved.routes.restore(new RouteSnapshot(List.of(group), List.of()), Duration.ofSeconds(30)));
         moved.register(broker("c2", "a", 0, "x:10911", null), topics(1), 1);
         assertThat(cause(moved, "orders")).endsWith(": the broker came back in another cluster");
     }

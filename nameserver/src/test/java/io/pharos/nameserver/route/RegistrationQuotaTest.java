@@ -92,7 +92,9 @@ class RegistrationQuotaTest {
         }
         Member member = new Member(0, A.identity().address(), "", List.of(), null, false, true);
         get(server.routes.restore(
-                List.of(new RestoredGroup("c1", "a", null, false, List.of(member), queues, Map.of())),
+                new RouteSnapshot(
+                        List.of(new RestoredGroup("c1", "a", null, false, List.of(member), queues, Map.of())),
+                        List.of()),
                 Duration.ofMinutes(2)));
         assertThat(server.routes.registeredBytes()).isGreaterThan(1 << 20);
 
