@@ -16,6 +16,7 @@ import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.MoveMaster;
 import io.pharos.app.generated.step.MachineSteps.Restart;
+import io.pharos.app.generated.step.MessageSteps.Trace;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.PullSteps.CommitLate;
@@ -25,6 +26,7 @@ import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
 import io.pharos.app.generated.step.ViewSteps.Peek;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -35,6 +37,8 @@ final class PositionPrograms {
     private static final String GROUP = "billing";
     private static final QueueRef QUEUE = new QueueRef(TOPIC, "a", 1);
     private static final Step CREATE = new CreateTopic(TOPIC, new Topic.Settings(2, false, 0));
+    private static final QueueRef ADDED = new QueueRef(TOPIC, "a", 2);
+    private static final Step GROW = new ResizeTopic(TOPIC, 3);
     private static final Step DELETE = new DeleteTopic(TOPIC);
     private static final Step PUSH = new CreateGroup(GROUP, new Group.Application(false, false), 1);
     private static final Step POLLING = new CreateGroup(GROUP, new Group.Application(true, false), 1);
@@ -94,6 +98,30 @@ final class PositionPrograms {
                             GIVE_UP,
                             LOSE,
                             new Resend(GROUP))),
+            entry(
+                    "a queue that a recreated topic gets later is read whole",
+                    program(
+                            SINGLE,
+                            FROM_LATEST,
+                            GROW,
+                            FETCH,
+                            DELETE,
+                            CREATE,
+                            POP,
+                            GROW,
+                            new SendSingly(ADDED, 1),
+                            new Pull(GROUP, 2, ADDED, 32, true))),
+            entry(
+                    "a message that a reset has skipped is not traced as consumed after a pop",
+                    program(
+                            SINGLE,
+                            PUSH,
+                            POP,
+                            PULL,
+                            SEND,
+                            new Reset(GROUP, TOPIC, Reset.Target.LATEST),
+                            PULL,
+                            new Trace(TOPIC, 1))),
             entry(
                     "a peek follows a committed offset",
                     program(SINGLE, PUSH, POP, SEND, new SetOffset(GROUP, QUEUE, 100), new Peek(GROUP, QUEUE))));

@@ -10,6 +10,7 @@ import io.pharos.broker.offset.Directory;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.Queues;
 import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.StartingGroups;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
@@ -27,9 +28,6 @@ import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.QueueName;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,17 +43,12 @@ public final class OffsetHandlers {
     /** Clients wait 5 s for their offset. */
     private static final Duration AFTER_CLIENT_TIMEOUT = Duration.ofSeconds(7);
 
-    private static final int MAX_NEW_GROUPS = 10_000;
-
     private final Offsets offsets;
     private final Queues queues;
     private final Directory directory;
     private final LogLimiter logLimiter;
     private final Scheduler scheduler;
     private final Clients clients;
-
-    /** For the latest groups that had no offset in a topic, the number of queues that the topic had then. */
-    private final Map<List<String>, Integer> firstQueues = new LinkedHashMap<>();
 
     /**
      * Creates the handlers.
@@ -161,17 +154,12 @@ public final class OffsetHandlers {
         if (config == null || !directory.hasGroup(group) || !queues.exists(topic, queueId)) {
             return false;
         }
-        boolean isNewGroup = !offsets.topicsOf(group).contains(topic);
-        synchronized (firstQueues) {
-            // A new group commits in its busy queues first, and must still start where it wants in the others.
-            if (isNewGroup) {
-                firstQueues.put(List.of(group, topic), config.readQueues());
-                if (firstQueues.size() > MAX_NEW_GROUPS) {
-                    firstQueues.remove(firstQueues.keySet().iterator().next());
-                }
-            }
-            return !isNewGroup && queueId >= firstQueues.getOrDefault(List.of(group, topic), 0);
+        StartingGroups starting = offsets.positions().startingGroups();
+        if (!offsets.topicsOf(group).contains(topic)) {
+            starting.begin(group, topic, config.readQueues());
+            return false;
         }
+        return !starting.beganWith(group, topic, queueId);
     }
 
     private static Reply found(long offset) {

@@ -12,6 +12,7 @@ import io.pharos.broker.position.internal.Position;
 import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.position.internal.Redirect;
+import io.pharos.broker.position.internal.StartingGroups;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
@@ -29,6 +30,7 @@ final class GroupPositions implements Positions {
 
     final Generations generations;
 
+    private final StartingGroups starting = new StartingGroups();
     private final Offsets offsets;
     private final ProgressTable table;
     private final OffsetQuota quota;
@@ -100,6 +102,11 @@ final class GroupPositions implements Positions {
             offsets.changed(key);
         }
         return redirect;
+    }
+
+    @Override
+    public StartingGroups startingGroups() {
+        return starting;
     }
 
     @Override

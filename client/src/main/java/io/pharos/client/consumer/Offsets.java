@@ -7,6 +7,7 @@ import io.pharos.protocol.internal.pull.ContinuedPull;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,8 @@ final class Offsets {
 
     private final ConsumerContext context;
     private final OffsetStore store;
+
+    /** By topic, the queues that have been in every route since the start, and have not been assigned yet. */
     private final Map<String, Set<MessageQueue>> initialQueues = new HashMap<>();
 
     Offsets(ConsumerContext context, OffsetStore store) {
@@ -29,7 +32,8 @@ final class Offsets {
     }
 
     void routeChanged(String topic, Route route) {
-        initialQueues.computeIfAbsent(topic, unused -> Set.copyOf(route.readable()));
+        Set<MessageQueue> readable = new HashSet<>(route.readable());
+        initialQueues.computeIfAbsent(topic, unused -> readable).retainAll(readable);
     }
 
     CompletableFuture<Long> startOffset(AssignedQueue assigned) {
@@ -50,9 +54,9 @@ final class Offsets {
         if (queue.topic().equals(context.settings.retryTopic())) {
             return StartPosition.EARLIEST;
         }
-        // The end of a queue that was absent or unreachable at startup may be after messages sent since.
-        boolean late =
-                delayed || !initialQueues.getOrDefault(queue.topic(), Set.of()).contains(queue);
+        // The end of any other queue, such as that of a recreated topic, may be after messages sent since the start.
+        Set<MessageQueue> initial = initialQueues.get(queue.topic());
+        boolean late = initial == null || !initial.remove(queue) || delayed;
         return late && context.settings.start() == StartPosition.LATEST
                 ? StartPosition.at(Instant.ofEpochMilli(context.startMillis).minus(MAX_CLOCK_SKEW))
                 : context.settings.start();

@@ -138,6 +138,22 @@ class ConsumerSimulationTest {
     }
 
     @Test
+    void latestIsLookedUpByTimeWhenAQueueReturnsWithoutAnOffset() {
+        cluster.advanceMillis(1000);
+        cluster.route(Map.of("b", 6));
+        cluster.advanceMillis(1000);
+        storedOffset = -1;
+
+        cluster.route(Map.of("a", 6, "b", 6));
+        cluster.advanceMillis(1000);
+
+        assertThat(cluster.calls(GetMaxOffset.class)).isEmpty();
+        assertThat(cluster.calls(SearchOffsetByTimestamp.class))
+                .extracting(SimulatedCluster.Call::broker)
+                .containsExactly("a");
+    }
+
+    @Test
     void expiredLockStopsDeliveryAndCommitsUntilTheOffsetIsReadAgain() {
         cluster.advanceMillis(0);
         failing.add(LockQueues.class);

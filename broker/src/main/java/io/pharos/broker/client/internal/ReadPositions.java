@@ -68,6 +68,12 @@ public final class ReadPositions {
         });
     }
 
+    /** Whether a member has pulled from a queue. */
+    public boolean isReading(String group, QueueName queue, long connectionId) {
+        return members.getOrDefault(new MemberKey(group, connectionId), Map.of())
+                .containsKey(queue);
+    }
+
     /** Whether a member is known to have pulled over an offset with its present filter. */
     public boolean hasPulled(String group, QueueName queue, long connectionId, long offset) {
         Position last = members.getOrDefault(new MemberKey(group, connectionId), Map.of())

@@ -29,6 +29,8 @@ public interface Positions {
      */
     CommitResult commit(Caller caller, long offset, boolean isContinuation);
 
+    StartingGroups startingGroups();
+
     /** Follows a pending reset for a pull that waits at its target. */
     void followReset(String group, String topic, int queueId);
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
+import io.pharos.broker.client.internal.ReadPositions;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.pop.internal.GroupQueue;
@@ -134,13 +135,17 @@ record GroupStates(Tracer.Sources sources) {
      * consumers are known. Otherwise, all members count if one of them has subscribed before the record was stored.
      */
     private List<Member> readers(String group, MessageRecord record, List<Member> subscribers) {
-        if (popStatus(group, record) == null
+        QueueName queue = new QueueName(record.topic(), record.queueId());
+        ReadPositions positions = sources.clients().positions();
+        boolean isPulled = popStatus(group, record) == null
+                || subscribers.stream()
+                        .anyMatch(member -> positions.isReading(
+                                group, queue, member.connection().id()));
+        if (isPulled
                 && subscribers.stream().allMatch(member -> member.membership().isPushed())) {
-            QueueName queue = new QueueName(record.topic(), record.queueId());
             return subscribers.stream()
-                    .filter(member -> sources.clients()
-                            .positions()
-                            .hasPulled(group, queue, member.connection().id(), record.queueOffset()))
+                    .filter(member -> positions.hasPulled(
+                            group, queue, member.connection().id(), record.queueOffset()))
                     .toList();
         }
         return subscribers.stream().anyMatch(member -> member.subscribedMillis() <= record.storeMillis())
