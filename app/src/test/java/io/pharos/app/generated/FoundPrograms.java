@@ -14,12 +14,14 @@ import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.Recall;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.ProducerSteps.SendTimed;
+import io.pharos.app.generated.step.ProducerSteps.SendWithKey;
 import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
 import io.pharos.app.generated.step.RetentionSteps.SetRetention;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.TopicSteps.SetDedupWindow;
 import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
 import io.pharos.app.generated.step.ViewSteps.QueryOffset;
 import java.util.Map;
@@ -46,6 +48,15 @@ final class FoundPrograms {
                     POP,
                     new LoseMessages(GROUP, QUEUE, 3),
                     SEND),
+            single(
+                    "a longer window does not bring back the receipt of an expired id",
+                    new SetDedupWindow(TOPIC, 10),
+                    new SendWithKey(QUEUE, "k"),
+                    new Advance(5),
+                    new SetDedupWindow(TOPIC, 3),
+                    new SendWithKey(QUEUE, "k"),
+                    new SetDedupWindow(TOPIC, 10),
+                    new SendWithKey(QUEUE, "k")),
             single(
                     "a reset does not hide that a topic is new",
                     SEND,

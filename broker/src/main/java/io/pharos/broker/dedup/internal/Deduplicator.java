@@ -348,9 +348,8 @@ public final class Deduplicator implements MasterService {
                     && wanted.contains(id)
                     && window > 0
                     && context.clock.wallMillis() < record.storeMillis() + window) {
-                // After a rollback, a later message has taken over the idempotency key.
-                stored.merge(
-                        id, record, (earlier, later) -> id.isIdempotencyKey() && isHalf(earlier) ? later : earlier);
+                // A later message has taken over the id after a rollback, or while the window was shorter.
+                stored.put(id, record);
             }
         }
         return stored;
