@@ -296,6 +296,22 @@ class PopTest {
     }
 
     @Test
+    void bulkPopKeepsItsLimitWhenMessagesBecomeSmaller() throws Exception {
+        String[] bodies = IntStream.range(0, 60)
+                .mapToObj(number -> number + (number < 32 ? "-".repeat(2_000) : ""))
+                .toArray(String[]::new);
+        send(bodies);
+
+        BulkPop forty = new BulkPop(request(LONG, LONG), 40);
+        assertThat(received(rig.ask(broker, forty)))
+                .extracting(Received::body)
+                .containsExactly(Arrays.copyOf(bodies, 40));
+        assertThat(received(rig.ask(broker, forty)))
+                .extracting(Received::body)
+                .containsExactly(Arrays.copyOfRange(bodies, 40, 60));
+    }
+
+    @Test
     void newMessagesOfABulkPopDoNotOvertakeDueRetries() throws Exception {
         send(IntStream.range(0, 45).mapToObj(Integer::toString).toArray(String[]::new));
         for (Received message : received(rig.ask(broker, new BulkPop(request(LONG, LONG), 40)))) {

@@ -27,6 +27,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.ListQuotas;
@@ -434,6 +435,18 @@ class QuotaTest {
         set(TOPIC, Limit.MESSAGES_OUT, 10);
         assertThat(BrokerRig.bodies(bank.ok(bulk))).hasSizeBetween(1, 10);
         shop.ok(pull("others", 0));
+    }
+
+    @Test
+    void bulkPopOfAUserWithARateIsAnOrdinaryOne() {
+        for (int i = 0; i < 49; i++) {
+            bank.ok(send("T", "m"));
+        }
+        set(SHOP, Limit.MESSAGES_OUT, 10_000);
+        PopMessage pop = pop(0);
+
+        assertThat(BrokerRig.bodies(shop.ok(new BulkPop(pop, 1_000)))).hasSize(pop.maxMessages());
+        assertThat(BrokerRig.bodies(bank.ok(new BulkPop(pop, 1_000)))).hasSize(50 - pop.maxMessages());
     }
 
     /** Either rate allows between two and three of these batches in a second. */

@@ -97,11 +97,11 @@ public record BatchAck(String brokerName, List<Entry> entries) implements Reques
                 "",
                 Math.toIntExact(fields.number("q", "queueId")),
                 start);
-        return new Entry(
-                fields.name("c", "consumerGroup"),
-                fields.name("t", "topic"),
-                receipt,
-                bits.stream().mapToObj(bit -> start + bit).toList());
+        List<Long> offsets = new ArrayList<>();
+        for (int bit = bits.nextSetBit(0); bit >= 0; bit = bits.nextSetBit(bit + 1)) {
+            offsets.add(start + bit);
+        }
+        return new Entry(fields.name("c", "consumerGroup"), fields.name("t", "topic"), receipt, offsets);
     }
 
     @Override

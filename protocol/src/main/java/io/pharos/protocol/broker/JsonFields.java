@@ -5,7 +5,6 @@ import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The scalar members of a small JSON object. Each lookup takes the spellings of one member. */
 final class JsonFields {
@@ -35,11 +34,13 @@ final class JsonFields {
 
     /** Empty if the member is absent. */
     String text(String... spellings) {
-        return Stream.of(spellings)
-                .filter(values::containsKey)
-                .map(values::get)
-                .findFirst()
-                .orElse("");
+        for (String spelling : spellings) {
+            String text = values.get(spelling);
+            if (text != null) {
+                return text;
+            }
+        }
+        return "";
     }
 
     /** A mandatory, short text. */

@@ -9,6 +9,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
+import io.pharos.store.MessageStore;
 import io.pharos.store.QueueName;
 import io.pharos.store.TagFilter;
 import java.io.IOException;
@@ -220,17 +221,29 @@ final class PopPlan {
             return;
         }
         List<Popped.Delivery> fresh = new ArrayList<>(found.messages());
-        ReadResult last = found;
+        long next = offer.next();
+        long end = max;
         for (; found != null && found.messages() > 0; found = readOn(key, found, filter)) {
-            for (ByteBuffer buffer : found.buffers()) {
-                Records.of(buffer).forEach(record -> fresh.add(new Popped.Delivery(key, record, 0)));
-            }
-            messages += found.messages();
-            bytes += found.bytes();
-            last = found;
+            next = take(key, found, fresh);
+            end = found.max();
         }
-        remaining += last.max() - last.next();
-        parts.add(new Part(key, queue, offer, last.next(), fresh));
+        remaining += end - next;
+        parts.add(new Part(key, queue, offer, next, fresh));
+    }
+
+    /** Adds the messages of a read until the pop has its number. Returns the offset after them. */
+    private long take(GroupQueue key, ReadResult found, List<Popped.Delivery> fresh) {
+        for (ByteBuffer buffer : found.buffers()) {
+            for (MessageRecord record : Records.of(buffer)) {
+                if (messages == maxMessages) {
+                    return record.queueOffset();
+                }
+                fresh.add(new Popped.Delivery(key, record, 0));
+                messages++;
+                bytes += record.size();
+            }
+        }
+        return found.next();
     }
 
     /**
@@ -244,8 +257,12 @@ final class PopPlan {
         if (!mayContinue || isFull() || last.next() >= last.max()) {
             return null;
         }
+        // The store lifts its limits on the number of messages only for a read by size, which may return too many.
+        long expectedBytes = (long) (maxMessages - messages) * last.bytes() / last.messages();
+        int maxBytes = (int) Math.min(expectedBytes, MAX_BYTES - bytes);
         try {
-            return read(key, last.next(), maxMessages - messages, filter, null);
+            return read(new QueueRead(
+                    key.topic(), key.queueId(), last.next(), MessageStore.NO_COUNT_LIMIT, maxBytes, filter));
         } catch (IOException unreadable) {
             // The messages before it are delivered. The next pop starts here, and reports the failure.
             return null;
@@ -270,13 +287,17 @@ final class PopPlan {
                 filter);
         ReadResult found = null;
         try {
-            found = lane.allows(Lane.DISK)
-                    ? context.source().readBlocking(read)
-                    : context.source().readNow(read);
+            found = read(read);
+            return found;
         } finally {
             permit.settle(found);
         }
+    }
 
+    private @Nullable ReadResult read(QueueRead read) throws IOException {
+        ReadResult found = lane.allows(Lane.DISK)
+                ? context.source().readBlocking(read)
+                : context.source().readNow(read);
         if (found != null) {
             reads.add(found);
         } else if (needed != Lane.FILTER) {

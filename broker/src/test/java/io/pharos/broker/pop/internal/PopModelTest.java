@@ -244,6 +244,15 @@ class PopModelTest {
     }
 
     @Test
+    void bulkPopShrinksNearTheLimitOnLeases() throws IOException {
+        world = new PopWorld(directory, new PopService.Limits(300, 100, 100));
+        IntStream.range(0, 250).forEach(i -> world.send(0, "a"));
+
+        assertThat(popNow(GROUP, 100, 0).join().deliveries()).hasSize(100);
+        assertThat(popNow(GROUP, 100, 0).join().deliveries()).hasSize(32);
+    }
+
+    @Test
     void oneGroupCannotTakeAllLongPolls() throws IOException {
         world = new PopWorld(directory, new PopService.Limits(20, 100, 10));
         List<CompletableFuture<Popped>> waiting =
@@ -260,8 +269,9 @@ class PopModelTest {
 
     private CompletableFuture<Popped> popNow(String group, int max, long waitMillis) {
         CompletableFuture<Popped> result = world.service.pop(
-                new PopMessage(group, TOPIC, -1, max, 1_000, waitMillis, 0, true, null, null, false, null),
-                0,
+                new PopMessage(
+                        group, TOPIC, -1, Math.min(max, 32), 1_000, waitMillis, 0, true, null, null, false, null),
+                max > 32 ? max : 0,
                 new FakeConnection(1, world.clock),
                 () -> true);
         world.settle();
