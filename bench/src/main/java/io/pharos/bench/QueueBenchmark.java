@@ -168,6 +168,10 @@ public final class QueueBenchmark implements Callable<Integer> {
         if (rounds < 1 || copies < 1 || maxMessages < 1) {
             throw new IllegalArgumentException("--rounds, --copies and --max-messages must be at least 1");
         }
+        if (copies > 1 && backlog == Backlog.DISK) {
+            throw new IllegalArgumentException(
+                    "--backlog disk needs --copies 1, because a peer would serve from a node that has not restarted");
+        }
         if (rabbitmq == null && !withoutPeers && works.stream().anyMatch(Workload::flushes)) {
             rabbitmq = RabbitNodes.findLauncher();
         }
