@@ -92,6 +92,11 @@ final class Cluster implements AutoCloseable {
         return Stream.concat(settings.stream(), tier).toList();
     }
 
+    private List<String> withAlias(int host) {
+        String alias = "advertisedAddresses=" + NameServerState.NETWORK + "=" + NameServerState.alias(host);
+        return Stream.concat(brokerSettings.stream(), Stream.of(alias)).toList();
+    }
+
     void start(Path directory) throws IOException {
         List<String> replicas = newAddresses();
         String peers = IntStream.range(0, MACHINES)
@@ -103,6 +108,9 @@ final class Cluster implements AutoCloseable {
             List<String> prefix = subnet.isPresent() ? subnet.get().prefix(host) : List.of();
             List<String> controller = List.of(
                     operators,
+                    "peers=" + nameServers,
+                    "peerPollIntervalMillis=1000",
+                    "networkListeners=" + NameServerState.NETWORK + "=" + TestPorts.reserve(),
                     "enableControllerInNamesrv=true",
                     "controllerDLegerPeers=" + peers,
                     "controllerDLegerSelfId=n" + host,
@@ -135,7 +143,7 @@ final class Cluster implements AutoCloseable {
             machines.add(new Machine(
                     host,
                     new Server(lab, prefix, "nameserver", nameServer, directory.resolve("n" + host), controller),
-                    new Server(lab, prefix, "broker", replicas.get(host), mountPoint.resolve("store"), brokerSettings),
+                    new Server(lab, prefix, "broker", replicas.get(host), mountPoint.resolve("store"), withAlias(host)),
                     disk));
         }
         awaitRepaired();

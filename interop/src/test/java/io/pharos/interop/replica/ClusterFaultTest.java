@@ -172,6 +172,8 @@ class ClusterFaultTest {
         for (ReplicaState state : ReplicaState.values()) {
             Inspector.nowOrEventually("equal state").untilAsserted(() -> state.assertEqual(cluster));
         }
+        Inspector.nowOrEventually("the name servers' state")
+                .untilAsserted(() -> NameServerState.assertRightEverywhere(cluster));
         if (cluster.bucket().isPresent()) {
             TierOutage.assertTierIsIntact(cluster);
             TierOutage.assertBackupIsComplete(cluster, directory);

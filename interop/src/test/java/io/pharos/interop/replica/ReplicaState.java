@@ -108,8 +108,9 @@ enum ReplicaState {
     private static Map<String, String> settings(BrokerClient broker) {
         Map<String, String> settings = new TreeMap<>(broker.config().values());
         settings.keySet()
-                .removeIf(key ->
-                        key.matches("rocketmqHome|brokerId|brokerRole|brokerIP.|bindAddress|storePath.*|.*Port"));
+                .removeIf(
+                        key -> key.matches(
+                                "rocketmqHome|brokerId|brokerRole|brokerIP.|bindAddress|advertisedAddresses|storePath.*|.*Port"));
         settings.put("required protection", broker.runtime().stats().values().get("pharosRequiredProtection"));
         return settings;
     }
