@@ -76,7 +76,7 @@ public final class QueueBenchmark implements Callable<Integer> {
     private int maxMessages = 400_000;
 
     @Option(names = "--warm-up", description = "seconds after which a warm-up ends even if the rate still rises")
-    private int warmUp = 30;
+    private int warmUp = 20;
 
     @Option(names = "--no-peers", description = "measures only Pharos")
     private boolean withoutPeers;
@@ -112,8 +112,15 @@ public final class QueueBenchmark implements Callable<Integer> {
             long start = System.nanoTime();
             while (!rates.isSteady()
                     && System.nanoTime() - start < Duration.ofSeconds(warmUp).toNanos()) {
+                Map<Long, ProcessCost> before = queue.costs();
+                long roundStart = System.nanoTime();
                 double rate = Objects.requireNonNull(run("warm-up", false).get(RATE));
-                rates.add(rate);
+                double compilerNanos = before.entrySet().stream()
+                        .mapToLong(process -> ProcessCost.of(process.getKey())
+                                .since(process.getValue())
+                                .compilerNanos())
+                        .sum();
+                rates.add(rate, compilerNanos / (System.nanoTime() - roundStart));
                 messages = (int) Math.min(maxMessages, Math.max(MIN_MESSAGES, rate * seconds));
             }
             steady = rates.isSteady();

@@ -12,6 +12,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs rounds of a workload on one work queue, whose clients stay connected between them. Closing it stops the servers. */
@@ -82,6 +84,14 @@ final class QueueRounds implements AutoCloseable {
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
         return meter.stop(name, messages);
+    }
+
+    /** A sample of the servers and of this process, by process id. */
+    Map<Long, ProcessCost> costs() {
+        return Stream.concat(
+                        queue.servers().serverPids().stream(),
+                        Stream.of(ProcessHandle.current().pid()))
+                .collect(Collectors.toMap(pid -> pid, ProcessCost::of));
     }
 
     private void closeWorkers() throws IOException {

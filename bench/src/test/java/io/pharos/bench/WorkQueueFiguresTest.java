@@ -19,12 +19,15 @@ class WorkQueueFiguresTest {
     }
 
     @Test
-    void warmUpLastsWhileTheRateRises() {
+    void warmUpLastsWhileTheRateRisesOrTheCompilerWorks() {
         WarmUp warmUp = new WarmUp();
-        DoubleStream.of(100, 90, 101, 120, 121, 80).forEach(warmUp::add);
+        DoubleStream.of(100, 90, 101, 120, 121, 80).forEach(rate -> warmUp.add(rate, 0));
         assertThat(warmUp.isSteady()).isFalse();
 
-        warmUp.add(122);
+        warmUp.add(122, 0.5);
+        assertThat(warmUp.isSteady()).isFalse();
+
+        warmUp.add(122, 0);
         assertThat(warmUp.isSteady()).isTrue();
     }
 }
