@@ -58,6 +58,14 @@ groups:
           summary: "The brokers at {{ $labels.addresses }} are both {{ $labels.broker }}."
           runbook: docs/operations/monitoring.md#pharosduplicatebroker
 
+      - alert: PharosStoreReplaced
+        expr: max by (job, namespace, release, cluster, broker) (pharos_replaced_broker_stores) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The master of {{ $labels.broker }} has another store, so its earlier messages are unavailable."
+          runbook: docs/operations/monitoring.md#pharosstorereplaced
+
       - alert: PharosTooFewReplicas
         expr: |
           count by (job, namespace, release, cluster, node_id) (

@@ -441,6 +441,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'pharos_missing_broker_groups{job="pharos",instance="a",cluster="c",broker="b"}', values: _x20 1x20}
+      - {series: 'pharos_replaced_broker_stores{job="pharos",instance="a",cluster="c",broker="e"}', values: _x20 1x20}
       - {series: 'pharos_duplicate_brokers{job="pharos",instance="a",broker="d",addresses="x:1 y:1"}', values: _x20 1x20}
     alert_rule_test:
       - {alertname: PharosGroupMissing, eval_time: 25m}
@@ -451,6 +452,14 @@ tests:
             exp_annotations:
               summary: b is in the roster but not registered, so administrative changes fail.
               runbook: docs/operations/monitoring.md#pharosgroupmissing
+      - {alertname: PharosStoreReplaced, eval_time: 20m}
+      - alertname: PharosStoreReplaced
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, cluster: c, broker: e}
+            exp_annotations:
+              summary: The master of e has another store, so its earlier messages are unavailable.
+              runbook: docs/operations/monitoring.md#pharosstorereplaced
       - {alertname: PharosDuplicateBroker, eval_time: 20m}
       - alertname: PharosDuplicateBroker
         eval_time: 25m

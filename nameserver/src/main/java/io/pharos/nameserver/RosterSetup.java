@@ -47,6 +47,14 @@ record RosterSetup(RosterStore store, Membership membership) {
                 values -> membership.duplicates().stream()
                         .limit(MAX_SERIES)
                         .forEach(pair -> values.call(1, pair.name(), pair.address() + " " + pair.otherAddress())));
+        metrics.gauges(
+                "pharos_replaced_broker_stores",
+                "1 for each broker group whose master has another store than the roster has recorded.",
+                List.of("cluster", "broker"),
+                values -> store.groups().stream()
+                        .filter(group -> group.lostStore() != null)
+                        .limit(MAX_SERIES)
+                        .forEach(group -> values.call(1, group.cluster(), group.name())));
         RosterSetup setup = new RosterSetup(store, membership);
         disk.every(SAVE_PERIOD, setup::save);
         return setup;

@@ -6,15 +6,24 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.base.FileOps;
 import io.pharos.nameserver.internal.DuplicateBrokers;
 import io.pharos.nameserver.internal.RosterStore;
+import io.pharos.nameserver.internal.RosterStore.Registrant;
+import io.pharos.nameserver.route.BrokerIdentity;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.internal.roster.RosterEntry.LostStore;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
+import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.UnregisterBroker;
+import io.pharos.protocol.route.DataVersion;
+import io.pharos.protocol.route.Registration;
+import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.testkit.ManualClock;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -42,6 +51,10 @@ public class RosterTest {
         return BrokerRoster.decode(rig.call(new GetBrokerRoster()).body()).groups().stream()
                 .map(RosterEntry::state)
                 .toList();
+    }
+
+    private static Registrant broker(String name, long id, String address, String store) {
+        return new Registrant(new BrokerIdentity("c", name, id, address), store, false);
     }
 
     private static void unregister(NameServerRig rig) throws Exception {
@@ -120,13 +133,81 @@ public class RosterTest {
         }
     }
 
+    private static Request withStore(String store) {
+        byte[] body = RegistrationCodec.encodePlain(
+                new Registration(new DataVersion(0, store.hashCode(), 1), Map.of(), Map.of(), null), 0);
+        return Networks.withField(
+                new RegisterBroker("a", "a:1", "c", "", 0, null, null, false, 0, null, ByteBuffer.wrap(body)),
+                StoreId.FIELD,
+                store.repeat(16));
+    }
+
+    @Test
+    void emptiedDiskShowsInAMetricUntilItIsAccepted() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
+            rig.start();
+            rig.call(withStore("1"));
+            rig.restart();
+
+            rig.call(withStore("2"));
+            rig.restart();
+
+            assertThat(rig.metric("pharos_replaced_broker_stores", "broker", "a"))
+                    .isEqualTo(1);
+            rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+            rig.call(withStore("2"));
+            rig.call(withStore("not an id"));
+            assertThat(rig.scrape().all("pharos_replaced_broker_stores")).isEmpty();
+        }
+    }
+
+    /** It may have users whose rights were revoked. */
+    @Test
+    void outdatedStoreIsRefusedEvenWithoutTopics() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
+            rig.start();
+            rig.call(withStore("1"));
+            unregister(rig);
+            rig.call(new ChangeBrokerRoster("a", State.OUTDATED, null));
+
+            assertThat(rig.call(withStore("1")).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+            assertThat(rig.call(withStore("2")).code()).isZero();
+
+            assertThat(states(rig)).containsExactly(State.MEMBER);
+            assertThat(rig.scrape().all("pharos_replaced_broker_stores")).isEmpty();
+        }
+    }
+
+    @Test
+    void onlyAMasterWithAnUnknownStoreLosesOne() {
+        RosterStore roster = RosterStore.inMemory(clock);
+        for (Registrant harmless : List.of(
+                broker("a", 0, "x:1", null),
+                broker("a", 0, "x:1", "first"),
+                broker("a", 0, "moved:1", "first"),
+                broker("a", 1, "y:1", "slave"),
+                broker("a", 1, "y:1", "emptied slave"),
+                broker("a", 0, "y:1", "emptied slave"),
+                new Registrant(new BrokerIdentity("c", "a", 0, "z:1"), "elected", true))) {
+            roster.registered(harmless, true);
+            assertThat(roster.groups().get(0).lostStore()).as("%s", harmless).isNull();
+        }
+
+        roster.registered(broker("a", 0, "twin:1", "twin"), false);
+        roster.registered(broker("a", 0, "twin:1", "emptied twin"), false);
+        assertThat(roster.groups().get(0).lostStore()).isEqualTo(new LostStore("elected", "z:1"));
+
+        roster.registered(broker("a", 0, "z:1", "elected"), false);
+        assertThat(roster.groups().get(0).lostStore()).isNull();
+    }
+
     @Test
     void emptySlaveDoesNotAdmitAnOutdatedMaster() {
         RosterStore roster = RosterStore.inMemory(clock);
-        roster.registered("c", "a", 0, "a:1", true);
+        roster.registered(broker("a", 0, "a:1", null), true);
         roster.change(new ChangeBrokerRoster("a", State.OUTDATED, null));
 
-        roster.registered("c", "a", 1, "a:2", true);
+        roster.registered(broker("a", 1, "a:2", null), true);
 
         assertThat(roster.find("a").orElseThrow().state()).isEqualTo(State.OUTDATED);
     }
@@ -135,12 +216,12 @@ public class RosterTest {
     void fullRosterForgetsRetiredGroupsAndKeepsMembers() throws Exception {
         RosterStore roster = RosterStore.open(directory, FileOps.system(), clock);
         for (int i = 0; i <= RosterStore.MAX_GROUPS; i++) {
-            roster.registered("c", "b" + i, 0, "b:" + i, true);
+            roster.registered(broker("b" + i, 0, "b:" + i, null), true);
         }
         assertThat(roster.find("b" + RosterStore.MAX_GROUPS)).isEmpty();
 
         roster.change(new ChangeBrokerRoster("b7", State.RETIRED, null));
-        roster.registered("c", "late", 0, "late:1", true);
+        roster.registered(broker("late", 0, "late:1", null), true);
         roster.save();
 
         assertThat(RosterStore.open(directory, FileOps.system(), clock).groups())
@@ -155,7 +236,7 @@ public class RosterTest {
         RosterStore one = RosterStore.inMemory(clock);
         RosterStore other = RosterStore.inMemory(clock);
         clock.jumpWallTo(1_000);
-        one.registered("c", "a", 0, "a:1", true);
+        one.registered(broker("a", 0, "a:1", null), true);
         other.merge(one.groups());
         clock.jumpWallTo(5);
 
@@ -201,6 +282,26 @@ public class RosterTest {
                             new RosterEntry("a", "c", State.MEMBER, 7, new TreeMap<>(Map.of(0L, "a:1", 1L, "a:2"))),
                             new RosterEntry("b", "c", State.RETIRED, 8, new TreeMap<>(Map.of(0L, "b:1"))),
                             new RosterEntry("d", "e", State.OUTDATED, 9, new TreeMap<>()));
+            assertThat(roster.encode()).isEqualTo(bytes);
+        }
+    }
+
+    /** Never regenerate the file. */
+    @Test
+    void storedRosterWithStoresKeepsItsMeaning() throws Exception {
+        try (InputStream pinned = getClass().getResourceAsStream("/formats/brokers-stores.json")) {
+            byte[] bytes = pinned.readAllBytes();
+            BrokerRoster roster = BrokerRoster.decode(ByteBuffer.wrap(bytes));
+
+            assertThat(roster.groups())
+                    .containsExactly(new RosterEntry(
+                            "a",
+                            "c",
+                            State.MEMBER,
+                            7,
+                            new TreeMap<>(Map.of(0L, "a:1", 1L, "a:2")),
+                            new TreeMap<>(Map.of(0L, "00000000000000aa", 1L, "00000000000000bb")),
+                            new LostStore("00000000000000cc", "a:3")));
             assertThat(roster.encode()).isEqualTo(bytes);
         }
     }

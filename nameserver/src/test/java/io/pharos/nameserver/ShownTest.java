@@ -181,6 +181,7 @@ class ShownTest {
             // These need a fault or TLS, so RosterTest and RotationTest read them.
             SortedSet<String> exported = new TreeSet<>(List.of(
                     "pharos_duplicate_brokers",
+                    "pharos_replaced_broker_stores",
                     "pharos_missing_broker_groups",
                     "pharos_tls_certificate_expiry_timestamp_seconds"));
             exported.addAll(rig.scrape().families());

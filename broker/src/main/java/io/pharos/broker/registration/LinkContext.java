@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
  * The dependencies that all links to name servers share.
  *
  * @param networks the value of {@code advertisedAddresses}
+ * @param storeId empty if the store has none
  * @param encoder builds the registrations
  * @param orderTopics receives the table of ordered topics from responses
  * @param scheduler the thread on which all work of the links runs
@@ -21,6 +22,7 @@ import java.util.random.RandomGenerator;
 record LinkContext(
         Supplier<RegistrationProfile> profile,
         Supplier<String> networks,
+        Supplier<String> storeId,
         RegistrationEncoder encoder,
         Consumer<SortedMap<String, String>> orderTopics,
         NameServerConnector connector,

@@ -8,6 +8,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.QueryDataVersion;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.UnregisterBroker;
@@ -279,6 +280,10 @@ final class NameServerLink {
                 body.crc32(),
                 context.profile().get().zone(),
                 body.bytes().duplicate());
+        String store = context.storeId().get();
+        if (!store.isEmpty()) {
+            request = Networks.withField(request, StoreId.FIELD, store);
+        }
         String networks = context.networks().get();
         return networks.isBlank() ? request : Networks.withField(request, Networks.ADDRESSES, networks);
     }

@@ -74,6 +74,7 @@ public final class Registrar {
 
     private volatile RegistrationProfile profile;
     private volatile String networks = "";
+    private volatile String storeId = "";
     private Scheduler.@Nullable Cancellation discovering;
     private boolean flushScheduled;
     private boolean unregistering;
@@ -101,6 +102,7 @@ public final class Registrar {
         this.context = new LinkContext(
                 () -> profile,
                 () -> networks,
+                () -> storeId,
                 encoder,
                 orderTopics,
                 tools.connector,
@@ -164,6 +166,11 @@ public final class Registrar {
     /** Sets the broker's addresses in other networks, as {@code advertisedAddresses} lists them. Call it before the start. */
     public void advertise(String addresses) {
         networks = addresses;
+    }
+
+    /** Sets the id of the broker's store, which the name servers record. Call it before the start. */
+    public void identifyStore(String id) {
+        storeId = id;
     }
 
     /**

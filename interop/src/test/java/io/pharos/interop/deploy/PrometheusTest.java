@@ -60,6 +60,7 @@ class PrometheusTest {
                                 && !name.equals("pharos_passed_over_messages")
                                 && !name.equals("pharos_missing_broker_groups")
                                 && !name.equals("pharos_duplicate_brokers")
+                                && !name.equals("pharos_replaced_broker_stores")
                                 && !name.equals("pharos_tls_certificate_expiry_timestamp_seconds")
                                 && !name.startsWith("pharos_mirror_"))
                         .allSatisfy(name -> assertThat(query("{__name__=~'" + name + "(_count)?'}"))

@@ -17,6 +17,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.protocol.route.RegistrationDecoder;
@@ -95,6 +96,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             Origin origin = new Origin(connection, exchange.connection()::isOpen);
             RegistrationResult result = membership.register(
                     header.identity(),
+                    exchange.command().ext().get(StoreId.FIELD),
                     connection,
                     decoded.registration(),
                     () -> routes.register(header, decoded.registration(), decoded.body(), origin)

@@ -10,6 +10,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.route.Registration;
 import io.pharos.remoting.Exchange;
@@ -36,15 +37,27 @@ public final class Membership {
         duplicates = new DuplicateBrokers(clock);
     }
 
-    /** Runs a registration, unless it brings back the store of an outdated group, and records it. */
-    public <T> T register(BrokerIdentity broker, long connectionId, Registration content, Supplier<T> registration) {
+    /**
+     * Runs a registration, unless it brings back the data of an outdated group, and records it.
+     *
+     * @param storeId null if the broker has none
+     */
+    public <T> T register(
+            BrokerIdentity broker,
+            @Nullable String storeId,
+            long connectionId,
+            Registration content,
+            Supplier<T> registration) {
         String name = broker.brokerName();
-        boolean isOutdated = roster.find(name)
+        String store = storeId != null && StoreId.isValid(storeId) ? storeId : null;
+        RosterEntry outdated = roster.find(name)
                 .filter(group -> group.state() == RosterEntry.State.OUTDATED)
-                .isPresent();
-        if (isOutdated
-                && content.topics().keySet().stream()
-                        .anyMatch(topic -> !SystemTopicNames.contains(topic, broker.cluster(), name))) {
+                .orElse(null);
+        // Only its topics show the old data in a restored backup, or in a store without an id.
+        if (outdated != null
+                && (outdated.stores().containsValue(store)
+                        || content.topics().keySet().stream()
+                                .anyMatch(topic -> !SystemTopicNames.contains(topic, broker.cluster(), name)))) {
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,
                     "broker " + Quoted.bounded(name)
@@ -54,7 +67,8 @@ public final class Membership {
         }
         boolean hasReturned = routes.group(name) == null;
         T result = registration.get();
-        roster.registered(broker.cluster(), name, broker.brokerId(), broker.address(), hasReturned);
+        roster.registered(
+                new RosterStore.Registrant(broker, store, content.dataVersion().stateVersion() > 0), hasReturned);
         duplicates.registered(
                 name,
                 broker.brokerId(),

@@ -3,6 +3,7 @@ package io.pharos.nameserver.internal;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.roster.BrokerRoster;
@@ -85,26 +86,70 @@ public final class RosterStore {
     }
 
     /**
+     * A registering broker.
+     *
+     * @param store null if it has no id
+     * @param isElected whether a controller or a migration has given it its role, after checking its log
+     */
+    public record Registrant(
+            BrokerIdentity broker, @Nullable String store, boolean isElected) {}
+
+    /**
      * Records an accepted registration. Only a master ends {@link State#OUTDATED}, because an empty slave does not prove that
      * the group's store is new.
      *
      * @param hasReturned whether no replica of the group was registered before it
      */
-    public synchronized void registered(String cluster, String name, long id, String address, boolean hasReturned) {
-        RosterEntry known = groups.get(name);
-        RosterEntry before = known != null && known.cluster().equals(cluster)
+    public synchronized void registered(Registrant registrant, boolean hasReturned) {
+        BrokerIdentity broker = registrant.broker;
+        long id = broker.brokerId();
+        RosterEntry known = groups.get(broker.brokerName());
+        RosterEntry entry = known != null && known.cluster().equals(broker.cluster())
                 ? known
-                : new RosterEntry(name, cluster, State.MEMBER, known == null ? 0 : known.stamp(), new TreeMap<>());
-        SortedMap<Long, String> replicas = new TreeMap<>(before.replicas());
-        if (id >= 0 && (replicas.size() < MAX_REPLICAS || replicas.containsKey(id))) {
-            replicas.values().remove(address);
-            replicas.put(id, address);
+                : new RosterEntry(
+                        broker.brokerName(),
+                        broker.cluster(),
+                        State.MEMBER,
+                        known == null ? 0 : known.stamp(),
+                        new TreeMap<>());
+        if (entry.state() == State.OUTDATED ? id == 0 : entry.state() == State.RETIRED && hasReturned) {
+            // The operator has given up the stores of a retired group, so new ones are no loss.
+            entry = entry.in(State.MEMBER).with(entry.replicas(), new TreeMap<>(), null);
         }
-        boolean joins = before.state() == State.OUTDATED ? id == 0 : hasReturned;
-        State state = joins ? State.MEMBER : before.state();
-        if (!before.equals(known) || state != before.state() || !replicas.equals(before.replicas())) {
-            put(before.with(state, replicas, clock.wallMillis()));
+        if (id >= 0
+                && (entry.replicas().size() < MAX_REPLICAS || entry.replicas().containsKey(id))) {
+            SortedMap<Long, String> replicas = new TreeMap<>(entry.replicas());
+            SortedMap<Long, String> stores = new TreeMap<>(entry.stores());
+            replicas.values().remove(broker.address());
+            replicas.put(id, broker.address());
+            // An outdated group keeps the stores that it must not bring back.
+            if (entry.state() != State.OUTDATED) {
+                stores.keySet().retainAll(replicas.keySet());
+                stores.values().remove(registrant.store);
+                stores.compute(id, (same, before) -> registrant.store);
+            }
+            entry = entry.with(replicas, stores, lostStore(entry, registrant));
         }
+        if (!entry.equals(known)) {
+            put(entry.stamped(clock.wallMillis()));
+        }
+    }
+
+    /** A slave copies its master, and a promoted slave brings its recorded store, so neither loses one. */
+    private static RosterEntry.@Nullable LostStore lostStore(RosterEntry group, Registrant registrant) {
+        RosterEntry.LostStore lost = group.lostStore();
+        String store = registrant.store;
+        if (registrant.broker.brokerId() != 0 || store == null) {
+            return lost;
+        }
+        boolean isPromoted = registrant.isElected || group.stores().tailMap(1L).containsValue(store);
+        if (lost != null) {
+            return store.equals(lost.id()) ? null : lost;
+        }
+        String recorded = group.stores().get(0L);
+        return recorded == null || recorded.equals(store) || isPromoted || group.state() != State.MEMBER
+                ? null
+                : new RosterEntry.LostStore(recorded, group.replicas().getOrDefault(0L, ""));
     }
 
     /** Applies an operator's change, and returns the entry before it; empty for an unknown group. */
@@ -112,9 +157,12 @@ public final class RosterStore {
         Optional<RosterEntry> known = find(change.brokerName());
         known.ifPresent(before -> {
             SortedMap<Long, String> replicas = new TreeMap<>(before.replicas());
+            SortedMap<Long, String> stores = new TreeMap<>(before.stores());
             replicas.keySet().removeIf(id -> id.equals(change.removedReplica()));
+            stores.keySet().removeIf(id -> id.equals(change.removedReplica()));
+            RosterEntry after = before.with(replicas, stores, before.lostStore());
             State state = change.state();
-            put(before.with(state == null ? before.state() : state, replicas, clock.wallMillis()));
+            put((state == null ? after : after.in(state)).stamped(clock.wallMillis()));
         });
         return known;
     }
@@ -123,7 +171,7 @@ public final class RosterStore {
     public synchronized void missedDeletion(Predicate<RosterEntry> absent) {
         groups().stream()
                 .filter(group -> group.state() == State.RETIRED && absent.test(group))
-                .forEach(group -> put(group.with(State.OUTDATED, group.replicas(), clock.wallMillis())));
+                .forEach(group -> put(group.in(State.OUTDATED).stamped(clock.wallMillis())));
     }
 
     /** Adopts the entries of a peer that are later than this name server's. */
@@ -133,7 +181,7 @@ public final class RosterStore {
             boolean isNew = own == null
                     ? groups.size() < MAX_GROUPS || other.state() == State.MEMBER
                     : !RosterEntry.later(own, other).equals(own);
-            if (isNew && other.replicas().size() <= MAX_REPLICAS) {
+            if (isNew && Math.max(other.replicas().size(), other.stores().size()) <= MAX_REPLICAS) {
                 put(other);
             }
         }

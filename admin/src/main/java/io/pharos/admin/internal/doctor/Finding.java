@@ -26,7 +26,8 @@ public record Finding(Check check, String subject, String problem, String remedy
         MIRROR,
         DRIFT,
         DUPLICATE_BROKER,
-        LEFT_TOPIC
+        LEFT_TOPIC,
+        STORE_REPLACED
     }
 
     static Finding of(Outcome failure, Check check, String remedy) {

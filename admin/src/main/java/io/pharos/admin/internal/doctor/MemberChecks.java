@@ -13,6 +13,7 @@ import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,9 +46,25 @@ final class MemberChecks {
                         "is registered, although it has missed a deletion or a change of rights",
                         "stop it and start it with an empty directory, or run 'pharos broker add " + group.name()
                                 + " --keep-data'")));
+        roster.groups().values().forEach(group -> replacedStore(group).ifPresent(findings::add));
         findings.addAll(drift(client, brokers, "topic", MemberChecks::topicsOf));
         findings.addAll(drift(client, brokers, "group", MemberChecks::groupsOf));
         return findings;
+    }
+
+    private static Optional<Finding> replacedStore(RosterEntry group) {
+        String master = group.replicas().getOrDefault(0L, "");
+        return Optional.ofNullable(group.lostStore())
+                .map(lost -> new Finding(
+                        Check.STORE_REPLACED,
+                        group.name(),
+                        "the master at " + master + " has another store than the group had at " + lost.address()
+                                + ", so the earlier messages are unavailable",
+                        (lost.address().equals(master)
+                                        ? "restart it with the right disk and storePathRootDir"
+                                        : "if it is a new broker, give it another brokerName")
+                                + "; if the earlier store is lost, run 'pharos broker add " + group.name()
+                                + " --accept-store'"));
     }
 
     /** The number of queues is left out, because it may differ on purpose. */

@@ -1,13 +1,17 @@
 package io.pharos.app.internal.drain;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.GroupAddition;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,13 +40,33 @@ public final class AddBrokerCommand extends DestructiveCommand {
                     "Admits a drained or removed group that has missed deletions or changes of rights. Asks first.")
     private boolean keepData;
 
+    @Option(
+            names = "--accept-store",
+            description = "Accepts that the master has a new or restored store in place of the recorded one.")
+    private boolean acceptStore;
+
     @Override
     protected int run() throws IOException, InterruptedException {
         Roster roster = Roster.read(admin());
         if (roster.find(broker).filter(group -> group.state() == State.OUTDATED).isPresent()) {
             admit(roster);
         }
-        GroupAddition plan = GroupAddition.plan(new Discovery(admin()).broker(broker));
+        boolean hasLostStore = roster.find(broker).map(RosterEntry::lostStore).isPresent();
+        if (hasLostStore && acceptStore && !dryRun) {
+            roster.set(broker, State.MEMBER);
+            output().notice("accepted the new store of " + broker);
+        } else if (hasLostStore && !acceptStore) {
+            output().notice("warning: " + broker + " has another store than before; see 'pharos doctor'");
+        }
+        BrokerClient target = new Discovery(admin()).broker(broker);
+        if (acceptStore
+                && roster.groups().values().stream()
+                        .noneMatch(other -> !other.name().equals(broker)
+                                && other.state() == State.MEMBER
+                                && other.cluster().equals(target.ref().cluster()))) {
+            return output().outcomes(List.of(new Outcome(broker, true, "there is no other broker group to copy from")));
+        }
+        GroupAddition plan = GroupAddition.plan(target);
         if (!plan.partialTopics().isEmpty()) {
             output().notice("left out, because only some broker groups have them: "
                     + CopyMetadataCommand.names(plan.partialTopics())

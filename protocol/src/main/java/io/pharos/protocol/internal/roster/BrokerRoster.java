@@ -55,11 +55,23 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
         json.writeStringField("cluster", group.cluster());
         json.writeStringField("state", group.state().name());
         json.writeNumberField("stamp", group.stamp());
-        json.writeObjectFieldStart("replicas");
-        for (Map.Entry<Long, String> replica : group.replicas().entrySet()) {
-            json.writeStringField(replica.getKey().toString(), replica.getValue());
+        write(json, "replicas", group.replicas());
+        if (!group.stores().isEmpty()) {
+            write(json, "stores", group.stores());
+        }
+        RosterEntry.LostStore lost = group.lostStore();
+        if (lost != null) {
+            json.writeStringField("lostStore", lost.id());
+            json.writeStringField("lostStoreAddress", lost.address());
         }
         json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, String field, Map<Long, String> byId) throws IOException {
+        json.writeObjectFieldStart(field);
+        for (Map.Entry<Long, String> replica : byId.entrySet()) {
+            json.writeStringField(replica.getKey().toString(), replica.getValue());
+        }
         json.writeEndObject();
     }
 
@@ -87,16 +99,15 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
         });
     }
 
-    private record Fields(Map<String, String> scalars, SortedMap<Long, String> replicas) {
+    private record Fields(
+            Map<String, String> scalars, SortedMap<Long, String> replicas, SortedMap<Long, String> stores) {
         static Fields read(JsonParser json) throws IOException {
-            Fields fields = new Fields(new HashMap<>(), new TreeMap<>());
+            Fields fields = new Fields(new HashMap<>(), new TreeMap<>(), new TreeMap<>());
             Json.object(WHAT, json, (name, value) -> {
-                if (name.equals("replicas")) {
+                if (name.equals("replicas") || name.equals("stores")) {
+                    Map<Long, String> byId = name.equals("stores") ? fields.stores : fields.replicas;
                     Json.object(
-                            WHAT,
-                            value,
-                            (id, address) ->
-                                    fields.replicas.put(Json.parse(WHAT, id), String.valueOf(Json.text(address))));
+                            WHAT, value, (id, text) -> byId.put(Json.parse(WHAT, id), String.valueOf(Json.text(text))));
                 } else if (value.currentToken().isScalarValue()) {
                     fields.scalars.put(name, value.getText());
                 } else {
@@ -120,7 +131,16 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
                     .filter(known -> known.name().equals(text("state")))
                     .findFirst()
                     .orElse(RosterEntry.State.MEMBER);
-            return new RosterEntry(text("name"), text("cluster"), state, Json.parse(WHAT, text("stamp")), replicas);
+            return new RosterEntry(
+                    text("name"),
+                    text("cluster"),
+                    state,
+                    Json.parse(WHAT, text("stamp")),
+                    replicas,
+                    stores,
+                    scalars.containsKey("lostStore")
+                            ? new RosterEntry.LostStore(text("lostStore"), text("lostStoreAddress"))
+                            : null);
         }
 
         Duplicate duplicate() {

@@ -2,6 +2,7 @@ package io.pharos.broker.registration.internal.feature;
 
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
+import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
@@ -84,6 +85,10 @@ public final class NameServers implements AutoCloseable {
                 calls,
                 new Registrar.Tools(client::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
         registrar.advertise(config.get(BrokerKeys.ADVERTISED_ADDRESSES));
+        String store = StoreIdFile.load(config.place(BrokerKeys.STORE_PATH_ROOT_DIR), FileOps.system());
+        if (store != null) {
+            registrar.identifyStore(store);
+        }
     }
 
     public static RegistrarSettings settings(BrokerConfig config) {

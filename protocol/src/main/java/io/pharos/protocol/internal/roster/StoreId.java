@@ -1,0 +1,17 @@
+package io.pharos.protocol.internal.roster;
+
+import java.util.regex.Pattern;
+
+/** The identity of a broker's store directory. Apache RocketMQ and Pharos 1.0 have none. */
+public final class StoreId {
+    /** The field of a registration that has it. */
+    public static final String FIELD = "pharosStoreId";
+
+    private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}");
+
+    private StoreId() {}
+
+    public static boolean isValid(String id) {
+        return FORM.matcher(id).matches();
+    }
+}
