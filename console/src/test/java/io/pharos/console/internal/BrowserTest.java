@@ -296,8 +296,8 @@ class BrowserTest {
 
         open("/");
         assertThat(page.locator(".broker-group.down")).containsText("broker-z");
-        assertThat(page.locator(".findings:not([role=alert])")).containsText("broker-z");
-        assertThat(page.locator(".findings[role=alert]")).containsText("broker-z");
+        assertThat(page.locator(".findings")).containsText("broker-z");
+        assertThat(page.locator(".banner")).containsText("Sends to broker-z and reads from it fail");
         link("Consumer groups").click();
         assertThat(page.getByText("Incomplete: no data from broker-z")).isVisible();
         assertThat(page.locator("td.number").last()).hasText("unknown");

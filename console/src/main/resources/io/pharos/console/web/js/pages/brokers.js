@@ -4,10 +4,10 @@ import { bytes, count, duration, known, none } from "../format.js";
 import { t } from "../i18n.js";
 import { path } from "../router.js";
 import { meter, page } from "../ui/parts.js";
-import { emptyState, loaded } from "../ui/states.js";
+import { emptyState } from "../ui/states.js";
 import { table } from "../ui/table.js";
 import { replicationCards, restartProgress } from "./replication.js";
-import { brokerStatus, noBrokers, replicaStatus, roleName } from "./topology.js";
+import { brokerStatus, loadedCluster, noBrokers, replicaStatus, roleName } from "./topology.js";
 
 const DISK_WARNING_PERCENT = 75;
 
@@ -41,19 +41,28 @@ export const replicaTable = (brokers) =>
                 cell: ({ replica }) => [roleName(replica), el("p.mono.muted", replica.address)],
             },
             { title: t("Status"), cell: status },
-            { title: t("Version"), cell: ({ stats }) => known(stats?.version, String) },
-            { title: t("In, msg/s"), class: "number", cell: ({ stats }) => count(stats?.inPerSecond) },
-            { title: t("Out, msg/s"), class: "number", cell: ({ stats }) => count(stats?.outPerSecond) },
+            { title: t("Version"), cell: ({ stats }) => (stats ? stats.version : none()) },
+            {
+                title: t("In, msg/s"),
+                class: "number",
+                cell: ({ stats }) => (stats ? count(stats.inPerSecond) : none()),
+            },
+            {
+                title: t("Out, msg/s"),
+                class: "number",
+                cell: ({ stats }) => (stats ? count(stats.outPerSecond) : none()),
+            },
             {
                 title: t("Replica lag"),
                 class: "number",
-                cell: ({ replica }) => (replica.role === "master" ? none() : known(replica.lagBytes, bytes)),
+                cell: ({ replica }) =>
+                    replica.role === "master" || !replica.stats ? none() : known(replica.lagBytes, bytes),
             },
-            { title: t("Disk"), cell: ({ stats }) => known(stats?.diskPercent, disk) },
+            { title: t("Disk"), cell: ({ stats }) => (stats ? known(stats.diskPercent, disk) : none()) },
             {
                 title: t("Uptime"),
                 class: "number",
-                cell: ({ stats }) => known(stats?.uptimeSeconds, (seconds) => duration(seconds * 1000)),
+                cell: ({ stats }) => (stats ? duration(stats.uptimeSeconds * 1000) : none()),
             },
         ],
     );
@@ -73,7 +82,7 @@ export function Brokers() {
     return page(
         { title: t("Brokers") },
         restartProgress(replication.data),
-        loaded(resource, (data) => el("div.card", content(data))),
+        loadedCluster(resource, (data) => el("div.card", content(data))),
         replicationCards(replication.data),
     );
 }

@@ -7,11 +7,11 @@ import { path } from "../router.js";
 import { Chart } from "../ui/chart.js";
 import { icon } from "../ui/icons.js";
 import { badge, card, page, stats } from "../ui/parts.js";
-import { emptyState, errorState, loaded, loading } from "../ui/states.js";
-import { isFault, topology } from "./topology.js";
+import { emptyState, errorState, loading } from "../ui/states.js";
+import { loadedCluster, topology } from "./topology.js";
 
 const MAX_FINDINGS = 100;
-const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable", "duplicate_broker"];
+const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable", "duplicate_broker", "store_replaced"];
 const GROUP_CHECKS = ["duplicate_client_id", "mixed_subscriptions", "stuck_queue"];
 
 /** @returns {Record<string, string>} */
@@ -35,6 +35,8 @@ const checkNames = () => ({
     quotas_differ: t("Quotas differ"),
     drift: t("Broker groups differ"),
     duplicate_broker: t("Duplicate broker name"),
+    store_replaced: t("Store replaced"),
+    left_topic: t("Abandoned topic"),
     not_checked: t("Not checked"),
 });
 
@@ -54,23 +56,6 @@ function findingItem({ check, subject, problem, remedy }) {
             el("p.muted", t("Remedy: {0}", remedy)),
         ),
     );
-}
-
-/** @param {Api.Broker[]} brokers */
-function failingGroups(brokers) {
-    const failing = brokers.filter(({ sends }) => isFault(sends));
-    const items = failing.map(({ name, sends, reads }) =>
-        el(
-            "li.finding.bad",
-            icon("warning"),
-            el(
-                "div.grow",
-                el("div", el("strong", name), " ", sends.reason),
-                el("p.muted", reads.status === "ok" ? t("Consumers can still read.") : t("Consumers cannot read.")),
-            ),
-        ),
-    );
-    return failing.length > 0 && card(t("Sends fail"), null, el("ul.findings", { role: "alert" }, items));
 }
 
 function Doctor() {
@@ -122,7 +107,6 @@ export function Overview() {
         const replicas = cluster.brokers.flatMap((broker) => broker.replicas);
         const brokers = replicas.filter((replica) => replica.stats).length;
         return [
-            failingGroups(cluster.brokers),
             stats([
                 [t("Name servers online"), nameServers, `/ ${cluster.nameServers.length}`],
                 [
@@ -132,7 +116,7 @@ export function Overview() {
                 ],
                 [t("Produced"), count(latest?.inPerSecond), t("msg/s")],
                 [t("Consumed"), count(latest?.outPerSecond), t("msg/s")],
-                [t("Consumer lag"), count(latest?.lag), t("messages")],
+                [t("Consumer lag"), count(latest?.lag), typeof latest?.lag === "number" && t("messages")],
             ]),
             charts(samples),
             el("div.columns.wide-first", card(t("Cluster"), null, topology(cluster)), h(Doctor, null)),
@@ -141,6 +125,6 @@ export function Overview() {
     const clusters = new Set(resource.data?.cluster.brokers.map(({ cluster }) => cluster));
     return page(
         { title: t("Overview"), badges: [...clusters].map((name) => badge("plain", name)) },
-        loaded(resource, content),
+        loadedCluster(resource, content),
     );
 }

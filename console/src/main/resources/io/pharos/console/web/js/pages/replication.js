@@ -25,8 +25,9 @@ function restartCard({ state, steps, detail }) {
 }
 
 /** @param {Api.GroupReplica} replica */
-function replicaState({ state, inSync, problem }) {
+function replicaState({ role, state, inSync, problem }) {
     if (state !== "up") return replicaStatus({ state });
+    if (role === "master" && problem) return badge("warn", t("Problem"));
     return inSync === false || problem ? badge("warn", t("Not in sync")) : badge("ok", t("In sync"));
 }
 
@@ -41,9 +42,10 @@ const groupsCard = (groups) =>
                 { title: t("Name"), class: "nowrap", cell: ({ group }) => group.name },
                 {
                     title: t("Role"),
+                    class: "nowrap",
                     cell: ({ replica }) => (replica.role === "master" ? t("Master") : t("Slave {0}", replica.id)),
                 },
-                { title: t("Address"), cell: ({ replica }) => el("span.mono", replica.address) },
+                { title: t("Address"), class: "nowrap", cell: ({ replica }) => el("span.mono", replica.address) },
                 { title: t("Status"), cell: ({ replica }) => replicaState(replica) },
                 { title: t("Election epoch"), class: "number", cell: ({ group }) => known(group.epoch, String) },
                 { title: t("Problem"), cell: ({ replica }) => replica.problem ?? none() },

@@ -4,13 +4,47 @@ import { t } from "../i18n.js";
 import { path } from "../router.js";
 import { icon } from "../ui/icons.js";
 import { badge } from "../ui/parts.js";
-import { emptyState } from "../ui/states.js";
+import { banner, emptyState, loaded } from "../ui/states.js";
 
 /**
  * Whether an operation fails, although no operator has stopped it.
  * @param {Api.Verdict} verdict
  */
-export const isFault = ({ status }) => !["ok", "stopped", "unknown"].includes(status);
+const isFault = ({ status }) => !["ok", "stopped", "unknown"].includes(status);
+
+/** @param {Api.Broker} broker */
+const outageBanner = ({ name, sends, reads }) =>
+    banner(
+        "bad",
+        isFault(reads) ? t("Sends to {0} and reads from it fail", name) : t("Sends to {0} fail", name),
+        `${name} ${sends.reason}`,
+        reads.status === "ok" && t("Consumers can still read."),
+    );
+
+/**
+ * Renders a page of the cluster below its outages. These replace the warning that data of their servers is missing.
+ * @param {Resource<Api.Cluster>} resource
+ * @param {(data: Api.Cluster) => Children} render
+ */
+export function loadedCluster(resource, render) {
+    if (!resource.data) return loaded(resource, render);
+    const { cluster, failures } = resource.data;
+    const failing = cluster.brokers.filter(({ sends }) => isFault(sends));
+    const down = cluster.nameServers.filter(({ brokers }) => brokers === null).map(({ address }) => address);
+    const named = [...failing.map(({ name }) => name), ...down];
+    const others = failures.filter(({ target }) => !named.includes(target));
+    return loaded({ ...resource, data: { cluster, failures: others } }, (data) => [
+        failing.map(outageBanner),
+        down.map((address) =>
+            banner(
+                down.length < cluster.nameServers.length ? "warn" : "bad",
+                t("Name server {0} does not respond", address),
+                failures.find(({ target }) => target === address)?.detail,
+            ),
+        ),
+        render(data),
+    ]);
+}
 
 /** @param {Api.Broker} broker */
 export const brokerStatus = ({ sends }) =>
