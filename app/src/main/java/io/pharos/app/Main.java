@@ -126,7 +126,7 @@ public final class Main {
     }
 
     /** All commands, in the order of the help text. */
-    private static Map<String, Supplier<Object>> commands() {
+    static Map<String, Supplier<Object>> commands() {
         // During shutdown, exit() would wait for itself.
         IntConsumer exit = Runtime.getRuntime()::halt;
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();

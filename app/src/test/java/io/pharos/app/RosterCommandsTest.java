@@ -23,17 +23,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands while a server is down, and while broker groups join and leave. */
+/** Commands while broker groups join and leave. {@link OutageCommandsTest} has the outages. */
 @Tag(Tags.INTEGRATION)
 class RosterCommandsTest {
     /** Brokers need a shared secret to copy users. */
@@ -45,19 +43,6 @@ class RosterCommandsTest {
 
     private TestCluster cluster;
     private BrokerClient first;
-
-    enum Outage {
-        NAME_SERVER,
-        SLAVE,
-        BROKER_GROUP
-    }
-
-    /**
-     * A command, and whether the first broker group shows its effect.
-     *
-     * @param destroys whether it must be refused as a whole if it would miss a group
-     */
-    private record Row(String command, boolean destroys, BooleanSupplier hasEffect) {}
 
     @BeforeEach
     void start() throws Exception {
@@ -85,102 +70,8 @@ class RosterCommandsTest {
         await().until(() -> !Roster.read(first.client()).registered().contains(name));
     }
 
-    private void begin(Outage outage) throws Exception {
-        switch (outage) {
-            case NAME_SERVER -> cluster.nameServer(0).close();
-            case BROKER_GROUP -> stopGroup("b");
-            case SLAVE -> {
-                cluster.startBroker("slave", "brokerName=b", "brokerId=1", "brokerRole=SLAVE");
-                await().until(() ->
-                        Roster.read(first.client()).groups().get("b").replicas().containsKey(1L));
-                cluster.stopBroker("slave");
-            }
-        }
-    }
-
-    private List<Row> changes() {
-        return List.of(
-                new Row("topic create new", false, () -> first.topics().containsKey("new")),
-                new Row(
-                        "topic update orders --queues 2",
-                        false,
-                        () -> orders(first).readQueues() == 2),
-                new Row(
-                        "topic update orders --retention 2d -y",
-                        true,
-                        () -> !orders(first).attributes().isEmpty()),
-                new Row("group create new", false, () -> first.groups().containsKey("new")),
-                new Row(
-                        "group update billing --max-retries 5",
-                        false,
-                        () -> first.groups().get("billing").retryMaxTimes() == 5),
-                new Row(
-                        "group reset billing --topic orders --to latest -y",
-                        true,
-                        () -> first.offsets().get("billing", "orders", 0) == 1),
-                new Row(
-                        "quota set --topic orders --messages-in 7",
-                        false,
-                        () -> cluster.run("quota list").out().contains("orders")),
-                new Row(
-                        "user create shop",
-                        false,
-                        () -> cluster.run("user list").out().contains("shop")),
-                new Row(
-                        "config set -y fileReservedTime=99",
-                        false,
-                        () -> first.config().number("fileReservedTime") == 99),
-                new Row(
-                        "topic purge orders -y",
-                        true,
-                        () -> first.ranges("orders", 1).get(0).min() == 1),
-                new Row(
-                        "group forget billing --topic orders -y",
-                        true,
-                        () -> first.offsets().get("billing", "orders", 0) < 0),
-                new Row("group delete billing -y", true, () -> !first.groups().containsKey("billing")),
-                new Row("topic delete orders -y", true, () -> !first.topics().containsKey("orders")));
-    }
-
     private static TopicConfig orders(BrokerClient broker) {
         return broker.topics().get("orders");
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void commandsSucceedUnlessTheyMissABrokerGroup(Outage outage) throws Exception {
-        addSecond();
-        begin(outage);
-        boolean misses = outage == Outage.BROKER_GROUP;
-
-        for (String query : List.of(
-                "topic list",
-                "topic describe orders",
-                "group list",
-                "group describe billing",
-                "dlq list",
-                "user list",
-                "quota list",
-                "storage status",
-                "transaction list",
-                "config get brokerName",
-                "export")) {
-            TestCluster.Result result = cluster.expect(misses ? 1 : 0, query);
-            assertThat(result.err().contains("b has no registered replica"))
-                    .as(query)
-                    .isEqualTo(misses);
-        }
-        await().untilAsserted(() -> assertThat(cluster.fails("doctor"))
-                .contains(
-                        switch (outage) {
-                            case NAME_SERVER -> "[unreachable]";
-                            case SLAVE -> "pharos broker remove b --slave 1";
-                            case BROKER_GROUP -> "[group_down] b";
-                        }));
-        for (Row row : changes()) {
-            cluster.expect(misses ? 1 : 0, row.command);
-            assertThat(row.hasEffect.getAsBoolean()).as(row.command).isEqualTo(!(misses && row.destroys));
-        }
     }
 
     @Test
@@ -337,9 +228,10 @@ class RosterCommandsTest {
                 .contains("[duplicate_broker] a", first.ref().address(), "both have this name and id 0"));
     }
 
-    @Test
-    void changeOfAnOrderedTopicsQueuesNeedsConfirmation() {
-        cluster.ok("topic create ledger --ordered --queues 2");
+    @ParameterizedTest
+    @ValueSource(strings = {"--ordered", "--attribute message.type=LITE"})
+    void changeOfAnOrderedTopicsQueuesNeedsConfirmation(String option) {
+        cluster.ok("topic create ledger --queues 2 " + option);
 
         assertThat(cluster.expect(2, "topic update ledger --queues 4").err()).contains("moves its keys");
         cluster.ok("topic update ledger --queues 4 -y");
@@ -348,7 +240,10 @@ class RosterCommandsTest {
     @Test
     void deadSlaveCanBeRemoved() throws Exception {
         addSecond();
-        begin(Outage.SLAVE);
+        cluster.startBroker("slave", "brokerName=b", "brokerId=1", "brokerRole=SLAVE");
+        await().until(() ->
+                Roster.read(first.client()).groups().get("b").replicas().containsKey(1L));
+        cluster.stopBroker("slave");
 
         assertThat(cluster.fails("broker remove b --slave 2")).contains("b has no slave 2");
         await().until(() -> cluster.run("broker remove b --slave 1").code() == 0);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -151,6 +152,10 @@ final class TestCluster implements AutoCloseable {
 
     void stopBroker(String name) {
         requireNonNull(brokers.remove(name)).close();
+    }
+
+    ClusterSnapshot snapshot() {
+        return ClusterSnapshot.read(admin);
     }
 
     NameServer nameServer(int index) {

@@ -13,6 +13,7 @@ import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -272,6 +273,11 @@ public final class ControllerAdmin {
     /** Makes the controller forget a replica that is down and not in the sync state set. */
     public void remove(List<String> controllers, String broker, long replica) {
         client.call(leader(controllers), new RemoveReplicas(broker, List.of(replica)));
+        try {
+            Roster.read(client).change(new ChangeBrokerRoster(broker, null, replica));
+        } catch (AdminException unchanged) {
+            // The replica is removed. Its record only shows while the controllers have no leader.
+        }
     }
 
     /** Makes the controller forget a group whose replicas are all down. */

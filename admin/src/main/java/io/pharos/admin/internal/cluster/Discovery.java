@@ -47,7 +47,41 @@ public final class Discovery {
 
     /** The broker with this name or master address. */
     public BrokerClient broker(String nameOrAddress) {
-        return Scope.named(brokers().value(), nameOrAddress);
+        List<BrokerClient> brokers = brokers().value();
+        try {
+            return Scope.named(brokers, nameOrAddress);
+        } catch (AdminException unregistered) {
+            throw Roster.read(client).failures(Scope.ALL).stream()
+                    .filter(down -> down.target().equals(nameOrAddress))
+                    .findFirst()
+                    .map(down -> new AdminException(AdminException.Kind.NOT_FOUND, down.detail()))
+                    .orElse(unregistered);
+        }
+    }
+
+    /**
+     * Refuses a destructive change that some brokers would make and others would miss. A group under a controller responds to
+     * queries while it lacks replicas, but stores no change.
+     */
+    public void requireAllToAccept(Partial<? extends Map<BrokerClient, ?>> queried) {
+        queried.requireComplete();
+        Set<String> names =
+                queried.value().keySet().stream().map(BrokerClient::name).collect(Collectors.toSet());
+        Roster roster = names.size() > 1 ? Roster.read(client) : null;
+        // A snapshot needs rights that the change may not, so it is read only if there is a reason.
+        if (roster == null || names.stream().noneMatch(roster::lacksReplica)) {
+            return;
+        }
+        for (BrokerGroup group : ClusterSnapshot.read(roster, false).groups()) {
+            if (names.contains(group.name())
+                    && !group.controllers().isEmpty()
+                    && group.sends().status() == Verdict.Status.TOO_FEW_REPLICAS) {
+                throw new AdminException(
+                        AdminException.Kind.UNREACHABLE,
+                        "nothing was changed, because " + group.name() + " "
+                                + group.sends().reason() + "; start its replicas");
+            }
+        }
     }
 
     /**

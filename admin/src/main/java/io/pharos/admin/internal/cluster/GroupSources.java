@@ -152,16 +152,14 @@ record GroupSources(
             absent.putAll(recorded);
             absent.remove(ApacheFence.RETIRED_ID);
             absent.values().removeAll(present.stream().map(Replica::address).toList());
-            if (isControlled) {
-                // The roster has a master as 0, and also replicas that the controller has removed.
-                List<Long> ids = requireNonNullElse(set, List.of());
-                String master = absent.get(0L);
-                absent.keySet().retainAll(ids);
-                ids.stream()
+            // The roster has a master as 0. Its replica id is the one that the sync state set has in addition.
+            String master = isControlled ? absent.remove(0L) : null;
+            if (master != null && set != null) {
+                set.stream()
                         .filter(id ->
                                 !absent.containsKey(id) && present.stream().noneMatch(other -> other.id() == id))
                         .findFirst()
-                        .ifPresent(id -> absent.compute(id, (key, none) -> master));
+                        .ifPresent(id -> absent.put(id, master));
             }
         }
         present.forEach(replica -> absent.remove(replica.id()));

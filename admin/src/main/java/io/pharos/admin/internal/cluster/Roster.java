@@ -121,6 +121,15 @@ public record Roster(
         return data == null ? find(name).map(RosterEntry::cluster).orElse("") : data.cluster();
     }
 
+    /** Whether a group has fewer registered replicas than recorded ones. */
+    boolean lacksReplica(String name) {
+        BrokerData data = registrations.get(name);
+        return find(name)
+                .filter(group -> data == null
+                        || data.addresses().size() < group.replicas().size())
+                .isPresent();
+    }
+
     /** Whether a group was drained or removed. */
     public boolean isRetired(String name) {
         return groups.containsKey(name) && !isMember(name);

@@ -143,10 +143,12 @@ final class ReplicationChecks {
         String subject = subject(group, replica);
         String problem = replica.problem();
         Long lag = replica.lagBytes();
-        // The finding of a group without a master has the remedy for a fixed master.
-        boolean isLostMaster = replica.id() == 0 && replica.state() == Replica.State.DOWN;
+        // The group's own finding covers a fixed master that is down, and a master that only lacks replicas.
+        boolean isCovered = replica.role() == Replica.Role.MASTER
+                && (replica.state() == Replica.State.DOWN
+                        || (replica.up() && group.runningInSync() < requireNonNullElse(group.minInSyncReplicas(), 0L)));
         if (problem != null
-                && !isLostMaster
+                && !isCovered
                 && replica.state() != Replica.State.DENIED
                 && (group.hasMaster() || !replica.up())) {
             String remedy = switch (replica.state()) {

@@ -183,6 +183,7 @@ public final class GroupAdmin {
             throw AdminException.rejected("group " + group + " has online members; stop them first");
         }
         Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
+        discovery.requireAllToAccept(tables);
         scope.requireOneCluster(tables);
         List<String> ownTopics = List.of(Names.RETRY + group, Names.DEAD_LETTERS + group);
         List<Outcome> outcomes = new ArrayList<>(discovery.change(tables, (broker, topics) -> {

@@ -89,7 +89,7 @@ public final class OffsetReset {
             throw AdminException.rejected("group " + group + " is broadcasting: its members keep their own offsets");
         }
         Partial<Map<BrokerClient, TopicConfig>> found = new TopicAdmin(client).locate(scope, topic);
-        found.requireComplete();
+        new Discovery(client).requireAllToAccept(found);
         if (only != null) {
             checkOneQueue(Scope.requireOne(found.value().keySet()));
         }

@@ -229,18 +229,19 @@ public final class AdminClient implements AutoCloseable {
             String cause = address + " (" + reason(requireNonNullElse(failure.getCause(), failure)) + "); ";
             throw new AdminException(
                     AdminException.Kind.UNREACHABLE,
-                    nameServers().contains(address)
-                            ? "no answer from name server " + cause
-                                    + "see that it runs there, or name another one with -n"
-                            : "no response from broker " + cause
-                                    + "check that it is running and reachable from this host");
+                    (nameServers().contains(address) ? "no answer from name server " : "no response from broker ")
+                            + cause
+                            + (nameServers().equals(List.of(address))
+                                    ? "see that it runs there, or name another one with -n"
+                                    : "check that it is running and reachable from this host"));
         }
     }
 
-    /** Netty's native transport describes a refused connection by its system call and error number. */
+    /** Netty's native transport describes a refused connection by its system call and error number, and repeats the address. */
     private static String reason(Throwable failure) {
         return String.valueOf(failure.getMessage())
-                .replaceFirst("\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ", "");
+                .replaceFirst("\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ", "")
+                .replaceFirst("^no connection to \\S+ (Connection refused): \\S+$", "$1");
     }
 
     @Override

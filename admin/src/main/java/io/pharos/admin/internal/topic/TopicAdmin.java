@@ -189,9 +189,10 @@ public final class TopicAdmin {
         return topic.withAttributes(attributes);
     }
 
-    /** Whether a topic is marked as one whose producers choose queues by key. */
+    /** Whether a topic is marked as one whose producers choose queues by key, or by the name of a lite topic. */
     public static boolean isOrdered(TopicConfig topic) {
-        return topic.order() || "FIFO".equals(topic.attributes().get("message.type"));
+        String type = topic.attributes().get("message.type");
+        return topic.order() || "FIFO".equals(type) || "LITE".equals(type);
     }
 
     /** Whether a change moves the keys of an ordered topic to other queues. */
@@ -227,7 +228,7 @@ public final class TopicAdmin {
         }
         Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
         // A broker that responds only to the update would lose messages without a preview.
-        found.requireComplete();
+        discovery.requireAllToAccept(found);
         scope.requireOneCluster(found);
         return found.value().entrySet().stream()
                 .flatMap(on -> preview(on.getKey(), on.getValue(), change).stream())
@@ -285,7 +286,7 @@ public final class TopicAdmin {
         Scope scope = new Scope(cluster, List.of());
         Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
         // A broker that missed the deletion would give its messages to the name's next owner.
-        found.requireComplete();
+        discovery.requireAllToAccept(found);
         scope.requireOneCluster(found);
         List<Outcome> outcomes = new ArrayList<>(discovery.change(found, (broker, current) -> {
             if (ResourceNames.isSystemTopic(topic, broker.ref())) {
