@@ -10,6 +10,7 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.remoting.RemotingClient;
@@ -25,17 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The addresses that a name server gives to each network. {@code TwoNetworksTest} has the real clients. */
+/** The addresses that a name server gives to each network, with the settings of docs/cluster/servers.md. {@code TwoNetworksTest} has the real clients. */
 class NetworksTest {
-    private static final String ALIAS = "public.test:30911";
+    private static final String ALIAS = "mq.example.com:30911";
 
     private static String ask(String address, Request request) throws Exception {
+        return StandardCharsets.UTF_8.decode(call(address, request).body()).toString();
+    }
+
+    private static Command call(String address, Request request) throws Exception {
         try (EventLoop timer = new EventLoop("test");
                 RemotingClient client =
                         new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer)) {
-            Command response =
-                    client.call(address, request, Duration.ofMinutes(1)).get();
-            return StandardCharsets.UTF_8.decode(response.body()).toString();
+            return client.call(address, request, Duration.ofMinutes(1)).get();
         }
     }
 
@@ -43,14 +46,19 @@ class NetworksTest {
     void eachPortGetsTheAddressesOfItsNetworkAlsoAfterARestart(@TempDir Path directory) throws Exception {
         int port = TestPorts.reserve();
         String outside = "127.0.0.1:" + port;
-        List<String> settings = List.of("networkListeners=outside=" + port);
+        List<String> blocks = new ManualPage("cluster/servers.md").blocks("Serve two networks", "properties");
+        List<String> settings =
+                ManualPage.settings((blocks.get(0) + "\n" + blocks.get(2)).replace("9877", Integer.toString(port)));
+        List<String> brokerSettings = ManualPage.settings(blocks.get(1).replace("broker-a.internal", "127.0.0.1"));
         Request route = new GetRouteInfo("orders", true, false, null);
         try (TestCluster cluster = new TestCluster(directory, 1)) {
             cluster.restartNameServer(0, settings);
-            String a = cluster.startBroker("a", "advertisedAddresses=outside=" + ALIAS + "; other=x.test:1")
+            String a = cluster.startBroker("a", brokerSettings.toArray(String[]::new))
                     .ref()
                     .address();
-            String b = cluster.startBroker("b").ref().address();
+            String b = cluster.startBroker("b", "advertisedAddresses=other=x.test:1; third=y.test:1")
+                    .ref()
+                    .address();
             cluster.ok("topic create orders");
             await().until(() -> ask(outside, route).contains(b));
 
@@ -58,6 +66,11 @@ class NetworksTest {
                 assertThat(ask(outside, query)).contains(ALIAS, b).doesNotContain(a);
                 assertThat(ask(cluster.addresses(), query)).contains(a, b).doesNotContain(ALIAS);
             }
+            Request ofTools = Networks.withField(new GetBrokerClusterInfo(), Networks.OWN_ADDRESSES, "true");
+            assertThat(ask(outside, ofTools)).contains(a).doesNotContain(ALIAS);
+            assertThat(Networks.pairs(call(outside, ofTools).ext().get(Networks.ALIASES)))
+                    .isEqualTo(Map.of(a, ALIAS, "ns-0.internal:9878", "mq.example.com:30879"));
+
             cluster.restartNameServer(0, settings);
             assertThat(ask(outside, route)).contains(ALIAS).doesNotContain(a);
 

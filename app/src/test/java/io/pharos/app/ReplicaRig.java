@@ -121,6 +121,20 @@ final class ReplicaRig implements AutoCloseable {
         nameServers.put(machine, TestCluster.startNameServer(nameServerDirectory(machine), flags));
     }
 
+    /** Restarts the first name servers with these settings in place of the constructor's. */
+    void restartNameServers(List<String> replacement) throws Exception {
+        stopNameServers();
+        nameServerSettings.clear();
+        nameServerSettings.putAll(parse(replacement));
+        startNameServers();
+    }
+
+    static Map<String, String> parse(List<String> settings) {
+        return settings.stream()
+                .map(setting -> setting.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    }
+
     void stopNameServers() {
         // A controller takes seconds to close, most of them waiting.
         nameServers.values().stream()
@@ -138,7 +152,7 @@ final class ReplicaRig implements AutoCloseable {
         connectWith(null, credential);
     }
 
-    void connectWith(@Nullable TlsClientConfig tls, Credential credential) {
+    void connectWith(@Nullable TlsClientConfig tls, @Nullable Credential credential) {
         List<String> addresses = admin.nameServers();
         admin.close();
         admin = new AdminClient(new AdminConfig(addresses, Duration.ofMinutes(1), tls, credential), clock);
@@ -182,6 +196,16 @@ final class ReplicaRig implements AutoCloseable {
 
     /** Starts a broker, and waits until it has an id or, without a controller, until it is registered. */
     BrokerClient start(int machine, String... more) throws Exception {
+        if (Boolean.parseBoolean(launch(machine, more).get("enableControllerMode"))) {
+            await().until(() -> !info(machine, "pharosReplicaId").equals("0"));
+        } else {
+            await().pollDelay(Duration.ZERO).until(() -> isRegistered(machine));
+        }
+        return broker(machine);
+    }
+
+    /** Starts a broker without waiting, and returns its settings. */
+    Map<String, String> launch(int machine, String... more) throws Exception {
         Map<String, String> flags = new HashMap<>();
         Stream.of(
                         Stream.of(
@@ -212,12 +236,7 @@ final class ReplicaRig implements AutoCloseable {
                 .map(setting -> setting.split("=", 2))
                 .forEach(pair -> flags.put(pair[0], pair[1]));
         brokers.put(machine, Broker.start(BrokerConfig.reader().flags(flags).build(), clock));
-        if (Boolean.parseBoolean(flags.get("enableControllerMode"))) {
-            await().until(() -> !info(machine, "pharosReplicaId").equals("0"));
-        } else {
-            await().pollDelay(Duration.ZERO).until(() -> isRegistered(machine));
-        }
-        return broker(machine);
+        return flags;
     }
 
     private boolean isRegistered(int machine) {

@@ -3,6 +3,9 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -14,6 +17,8 @@ import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.BrokerHeartbeat;
+import io.pharos.remoting.TlsClientConfig;
+import io.pharos.suite.internal.Prerequisites;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestCertificate;
 import java.io.IOException;
@@ -48,14 +53,12 @@ class RotationTest {
     private final List<String> sent = new ArrayList<>();
     private ReplicaRig rig;
 
-    private List<String> steps(String language) throws IOException {
-        List<String> blocks = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/security/rotation.md")))
-                .results()
-                .map(block -> block.group(1).strip().replace("/etc/pharos", directory.toString()))
+    private List<String> steps(String heading, String language, int count) throws IOException {
+        List<String> blocks = new ManualPage("security/rotation.md").blocks(heading, language);
+        assertThat(blocks).hasSize(count);
+        return blocks.stream()
+                .map(block -> block.replace("/etc/pharos", directory.toString()))
                 .toList();
-        assertThat(blocks).hasSize(3);
-        return blocks;
     }
 
     private Path write(String name, String text) throws IOException {
@@ -70,7 +73,7 @@ class RotationTest {
     }
 
     private void startCluster() throws Exception {
-        String first = steps("json").get(2).replace("NEW", "OLD");
+        String first = steps("The servers' secret", "json", 3).get(2).replace("NEW", "OLD");
         write("users.key", "A".repeat(44));
         write("users-2.key", "B".repeat(44));
         rig = new ReplicaRig(
@@ -133,7 +136,7 @@ class RotationTest {
                         .connect()) {
             Producer producer =
                     client.producer().sendTimeout(Duration.ofMinutes(1)).start();
-            for (String file : steps("json")) {
+            for (String file : steps("The servers' secret", "json", 3)) {
                 for (int machine = 0; machine <= 3; machine++) {
                     writeCredentials(machine, file);
                     send(producer);
@@ -144,7 +147,7 @@ class RotationTest {
                             accepts(server, "NEW-SECRET") && accepts(server, "OLD-SECRET") == file.contains("OLD"));
                 }
             }
-            for (String settings : steps("properties")) {
+            for (String settings : steps("The user key", "properties", 3)) {
                 for (int machine = 1; machine <= 3; machine++) {
                     rig.stop(machine);
                     send(producer);
@@ -156,6 +159,7 @@ class RotationTest {
             assertThat(rig.readiness(1)).isEqualTo(200);
             assertThat(rig.info(1, "pharosUnreadableSecrets")).isEqualTo("0");
 
+            slaveWithAnotherSecretIsNotCalledDown();
             slaveWithTheOldKeyIsNotElected();
         }
     }
@@ -168,6 +172,145 @@ class RotationTest {
         } catch (IOException failure) {
             throw new IllegalStateException(failure);
         }
+    }
+
+    private void slaveWithAnotherSecretIsNotCalledDown() throws Exception {
+        int slave = rig.awaitHealthy() % 3 + 1;
+        String file = Files.readString(directory.resolve("credentials" + slave));
+        rig.stop(slave);
+        writeCredentials(slave, file.replace("NEW", "OLD"));
+        rig.launch(
+                slave,
+                "credentialsFile=" + directory.resolve("credentials" + slave),
+                "userKeyFile=" + directory.resolve("users-2.key"));
+
+        String unregistered = "running, but not registered with the name servers";
+        for (String caller : List.of("admin.json", "credentials0")) {
+            String signed = " --credentials " + directory.resolve(caller);
+            rig.awaitOutput(
+                    "cluster" + signed,
+                    "UNREGISTERED " + rig.broker(slave).ref().address(),
+                    unregistered,
+                    "signature");
+            assertThat(rig.run("doctor" + signed))
+                    .contains(unregistered, "the same servers' secret")
+                    .doesNotContain("not running");
+        }
+
+        writeCredentials(slave, file);
+        rig.awaitHealthy();
+    }
+
+    /** Restarts each server with the settings, and sends while a replica is down. */
+    private void restartInTurn(List<String> settings, Producer producer) throws Exception {
+        rig.restartNameServers(settings);
+        await().until(() -> {
+            ClusterSnapshot cluster = ClusterSnapshot.read(rig.admin());
+            return cluster.controllers().stream().anyMatch(ControllerAdmin.Voter::isHealthy)
+                    && cluster.groups().stream()
+                                    .flatMap(group -> group.replicas().stream())
+                                    .filter(Replica::isHealthy)
+                                    .count()
+                            == 3;
+        });
+        for (int machine = 1; machine <= 3; machine++) {
+            rig.stop(machine);
+            send(producer);
+            rig.start(machine, settings.toArray(String[]::new));
+            rig.awaitHealthy();
+        }
+    }
+
+    private void startReplicas(List<String> settings, String options) throws Exception {
+        for (int machine = 1; machine <= 3; machine++) {
+            rig.start(machine, settings.toArray(String[]::new));
+            if (machine > 1) {
+                rig.awaitHealthy();
+            }
+        }
+        rig.awaitOutput("topic create " + ReplicaRig.TOPIC + " --queues 1 " + options, " ok ");
+    }
+
+    private static Producer producerOf(PharosClient client) {
+        return client.producer().sendTimeout(Duration.ofMinutes(1)).start();
+    }
+
+    @Test
+    void serversMoveToACredentialsFileWithoutAFailedSend() throws Exception {
+        String heading = "Move to a credentials file";
+        List<String> before = List.of(
+                "authenticationEnabled=true",
+                "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"OLD-SECRET\"}");
+        Path file = write("credentials.json", steps(heading, "json", 1).get(0));
+        List<String> after = new ArrayList<>(
+                ManualPage.settings(steps(heading, "properties", 1).get(0)));
+        after.add(before.get(0));
+        rig = new ReplicaRig(directory, 1, ReplicaRig.parse(before));
+        try (ReplicaRig running = rig) {
+            rig.signWith(new Credential("servers", "OLD-SECRET"));
+            startReplicas(before, "--credentials " + file);
+            try (PharosClient client = PharosClient.builder(running.nameServer(1))
+                    .credentials("servers", "OLD-SECRET")
+                    .requestTimeout(Duration.ofMinutes(1))
+                    .connect()) {
+                restartInTurn(after, producerOf(client));
+            }
+            rig.awaitMessagesEverywhere(sent);
+
+            write("credentials.json", steps("The servers' secret", "json", 3).get(0));
+            await().until(() -> Stream.of(0, 1, 2, 3).allMatch(server -> accepts(server, "NEW-SECRET")));
+        }
+    }
+
+    @Test
+    void certificateAuthorityChangesWithoutAFailedSend() throws Exception {
+        Prerequisites.requirePrograms("a change of the certificate authority", "openssl");
+        String heading = "Change the certificate authority";
+        List<String> settings =
+                ManualPage.settings(steps(heading, "properties", 1).get(0));
+        List<String> commands = steps(heading, "sh", 3);
+        issueCertificate("");
+        issueCertificate("new-");
+        Path trusted = directory.resolve("ca.pem");
+        Path old = Files.copy(trusted, directory.resolve("old-ca.pem"));
+        rig = new ReplicaRig(directory, 1, ReplicaRig.parse(settings));
+        try (ReplicaRig running = rig) {
+            rig.connectWith(TlsClientConfig.trusting(trusted), null);
+            startReplicas(settings, "--tls-ca " + trusted);
+            for (String command : commands) {
+                shell(command);
+                if (command.contains("server.pem")) {
+                    rig.awaitOutput("doctor --tls-ca " + directory.resolve("new-ca.pem"), "No problems found");
+                    continue;
+                }
+                rig.connectWith(TlsClientConfig.trusting(trusted), null);
+                try (PharosClient client = PharosClient.builder(running.nameServer(1))
+                        .tls(TlsClientConfig.trusting(trusted))
+                        .requestTimeout(Duration.ofMinutes(1))
+                        .connect()) {
+                    restartInTurn(settings, producerOf(client));
+                }
+            }
+            rig.awaitMessagesEverywhere(sent);
+            assertThat(rig.run("cluster --tls-ca " + old)).contains("no answer from name server");
+        }
+    }
+
+    /** Creates an authority and a server's certificate, whose files begin with the prefix. */
+    private void issueCertificate(String prefix) throws Exception {
+        String request = "openssl req -x509 -nodes -days 30 -newkey ec -pkeyopt ec_paramgen_curve:P-256";
+        shell((request + " -subj /CN=@ca -keyout @ca.key -out @ca.pem\n" + request
+                        + " -subj /CN=server -CA @ca.pem -CAkey @ca.key -keyout @server.key -out @server.pem")
+                .replace("@", prefix));
+    }
+
+    private void shell(String commands) throws Exception {
+        Process process = new ProcessBuilder("sh", "-ec", commands)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
     private void slaveWithTheOldKeyIsNotElected() throws Exception {
