@@ -157,6 +157,28 @@ class ClientCompatibilityTest {
     }
 
     @Test
+    void largePopsAndManyAcknowledgementsWorkOnEachBrokerThatPops() {
+        if (kind == Broker.Kind.OLD_STOCK) {
+            return; // 4.9 has no pop.
+        }
+        String topic = topic("PopMany", 1);
+        numbers(70).stream()
+                .map(body -> producer.sendAsync(Message.of(topic, body)))
+                .toList()
+                .forEach(CompletableFuture::join);
+        PopConsumer consumer = client.consumer("pop-many").subscribe(topic).startPopping();
+
+        await().until(() -> {
+            List<PoppedMessage> messages = consumer.receive(1_000, Duration.ofMinutes(10), Duration.ofSeconds(1));
+            messages.stream().map(consumer::ackAsync).toList().forEach(CompletableFuture::join);
+            messages.forEach(popped -> seen.add(popped.message().text()));
+            return seen.size() >= 70;
+        });
+
+        assertThat(seen).containsExactlyInAnyOrderElementsOf(numbers(70));
+    }
+
+    @Test
     void requestsAndRepliesCrossBetweenTheClients() {
         String toApache = topic("AskApache", 1);
         String toOurs = topic("AskOurs", 1);
