@@ -109,7 +109,7 @@ public final class MembershipSteps {
                 send(world, client, new QueueRef(topic(), "a", queue.id()));
                 Rule.KEYS.check(!receipt.isDone(), () -> "the send has ended with " + receipt.join());
                 world.cluster.start(queue.broker());
-                world.model.sent(waiting, receipt.join());
+                sent(world, waiting, receipt.join());
             }
             StartBroker.afterStart(world);
         }
@@ -120,7 +120,13 @@ public final class MembershipSteps {
 
         private static void send(World world, JavaClient client, QueueRef to) {
             Send send = newSend(world, to);
-            world.model.sent(send, client.send(send, world.model.now()));
+            sent(world, send, client.send(send, world.model.now()));
+        }
+
+        /** The Java client has chosen the message's id, so no later step can repeat the send. */
+        private static void sent(World world, Send send, Send.Receipt receipt) {
+            world.model.sent(send, receipt);
+            world.model.sends().remove(send);
         }
     }
 
