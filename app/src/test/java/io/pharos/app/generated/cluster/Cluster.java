@@ -89,6 +89,11 @@ public abstract class Cluster implements AutoCloseable {
     public void restart(String broker, boolean crash) {
         Node node = master(broker);
         if (crash) {
+            if (has(Settings.TIER)) {
+                // The image lacks the tier, so the broker must have nothing left to write there, such as its first
+                // claim.
+                upload(broker);
+            }
             node.takeImage();
             node.revertToImage();
         } else {
