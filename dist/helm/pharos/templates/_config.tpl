@@ -49,7 +49,7 @@ networkListeners=outside=9877
 {{- if gt (int $.Values.replicas) 1 }}
 {{- $aliases := list }}
 {{- range $i, $address := splitList ";" (include "pharos.addresses" (list $ "nameserver" 3 9878)) }}
-{{- $aliases = append $aliases (printf "outside/%s=%s:%d" $address $.Values.external.host (add $.Values.external.nameServerPort 3 $i)) }}
+{{- $aliases = append $aliases (printf "outside/%s=%s:%d" $address $.Values.external.host (add ($.Values.external.nameServerPort | default 30876) 3 $i)) }}
 {{- end }}
 networkAliases={{ join ";" $aliases }}
 {{- end }}

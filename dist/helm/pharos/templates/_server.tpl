@@ -60,7 +60,7 @@ containers:
       - {name: UPDATED_NAME_SERVERS, value: {{ $prefix }}-updated.{{ $domain }}}
       {{- if ($all.external | default dict).host }}
       - {name: EXTERNAL_HOST, value: {{ quote $all.external.host }}}
-      - {name: FIRST_EXTERNAL_PORT, value: {{ get $all.external.brokerPorts .suffix | int | quote }}}
+      - {name: FIRST_EXTERNAL_PORT, value: {{ get ($all.external.brokerPorts | default dict) .suffix | int | quote }}}
       {{- end }}
       {{- end }}
       {{- if $tier.url }}

@@ -98,7 +98,7 @@ class ChartApiServerTest {
     @Test
     void installsScalesAndRefusesUnsafeChanges() throws IOException {
         String everything = Helm.SECURED
-                + ",grpc.serviceType=LoadBalancer,apply.file=topics:,apply.secret=apps,tier.url=s3://mq,tier.secret=s3,podAnnotations.team=mq";
+                + ",external.host=mq.test,grpc.serviceType=LoadBalancer,apply.file=topics:,apply.secret=apps,tier.url=s3://mq,tier.secret=s3,podAnnotations.team=mq";
         Path manifest = helm.home().resolve("all.yaml");
         Files.writeString(manifest, helm.release("template", everything).succeed());
         assertThat(kubectl(
@@ -153,8 +153,50 @@ class ChartApiServerTest {
                         .succeed())
                 .contains("image: pharos:20261225\n");
 
+        assertNodePortsFollowTheValues();
+
         helm.run("uninstall", "pharos").succeed();
         assertThat(statefulSets()).isEmpty();
+        assertThat(nodePorts()).isEmpty();
+    }
+
+    /** Opens the running release to the outside, and adds a group. */
+    private void assertNodePortsFollowTheValues() {
+        // The values of the first release, which --reuse-values keeps, have no default for the name servers' port.
+        String outside = "--set=external.host=mq.test,external.nameServerPort=null";
+        upgrade(outside, "--no-hooks").join().succeed();
+        List<String> opened = List.of(
+                "pharos-broker-a-0 10911 30911",
+                "pharos-broker-a-1 10911 30912",
+                "pharos-broker-a-2 10911 30913",
+                "pharos-nameserver-0 9877 9878 30876 30879",
+                "pharos-nameserver-1 9877 9878 30877 30880",
+                "pharos-nameserver-2 9877 9878 30878 30881");
+        assertThat(nodePorts()).isEqualTo(opened);
+        assertThat(kubectl("get", "configmap", "pharos-conf", "--output=yaml").succeed())
+                .contains(":9878=mq.test:30879");
+
+        assertThat(upgrade(outside, TWO_GROUPS, "--no-hooks", "--set=external.brokerPorts.broker-b=30913")
+                        .join()
+                        .fail())
+                .contains("gives pharos-broker-b-0 a node port of pharos-broker-a-2");
+        assertThat(statefulSets()).doesNotContain("pharos-broker-b");
+
+        upgrade(outside, TWO_GROUPS, "--no-hooks", "--set=external.brokerPorts.broker-b=30914")
+                .join()
+                .succeed();
+        assertThat(nodePorts()).hasSize(9).containsAll(opened).contains("pharos-broker-b-2 10911 30916");
+    }
+
+    /** For each Service with node ports: the pod that it selects, the pod's ports, and the node ports that were assigned. */
+    private List<String> nodePorts() {
+        String format =
+                "{range .items[?(@.spec.type=='NodePort')]}{.spec.selector.statefulset\\.kubernetes\\.io/pod-name}"
+                        + " {.spec.ports[*].targetPort} {.spec.ports[*].nodePort}{'\\n'}{end}";
+        return kubectl("get", "services", "--output=jsonpath=" + format)
+                .succeed()
+                .lines()
+                .toList();
     }
 
     private CompletableFuture<Programs.Result> upgrade(String... options) {

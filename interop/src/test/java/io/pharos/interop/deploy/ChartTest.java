@@ -148,6 +148,9 @@ class ChartTest {
             image.repository=                                    | image.repository is required
             replicas=1,groups={a,b}                              | list one group
             groups={a,b},broker.config.tieredStoreUrl=s3://mq/a  | each group needs its own second tier
+            external.host=h                                      | needs auth.secret
+            auth.secret=a,external.host=h,external.brokerPorts=null | node ports for the group broker-a
+            auth.secret=a,external.host=h,external.nameServerPort=30908 | gives pharos-broker-a-0 a node port of pharos-nameserver-0
             groups={nameserver}                                  | give the group another one
             groups={a-name-that-is-too-long-for-the-labels-of-a-pod} | more than 52 characters
             """)
