@@ -63,13 +63,12 @@ final class PopDelivery {
     /** Passes the messages of a pop to the listener threads. */
     void submit(List<PoppedMessage> messages) {
         leases.hold(messages);
-        workers.hold(messages);
+        PopWorkers.Hold hold = workers.hold(messages);
         int perCall = calls.spec.maxBatchSize();
         for (int from = 0; from < messages.size(); from += perCall) {
-            // A copy, so that a slow call does not retain the others' messages.
             List<PoppedMessage> ofCall = List.copyOf(messages.subList(from, Math.min(messages.size(), from + perCall)));
-            Task task = new Task(ofCall);
-            workers.execute(ofCall, () -> task.step(task::begin));
+            Task task = new Task(hold, ofCall);
+            workers.execute(hold, ofCall, () -> task.step(task::begin));
         }
     }
 
@@ -99,6 +98,7 @@ final class PopDelivery {
 
     /** The messages of one call, which get a call each if it fails. One thread at a time works on it. */
     private final class Task {
+        private final PopWorkers.Hold hold;
         private final List<PoppedMessage> all;
         private final Deque<PoppedMessage> unbatched = new ArrayDeque<>(0);
 
@@ -108,7 +108,8 @@ final class PopDelivery {
         /** The acknowledgments that the listener's thread has not waited for. They never fail. */
         private final List<CompletableFuture<?>> acks = new ArrayList<>(1);
 
-        Task(List<PoppedMessage> all) {
+        Task(PopWorkers.Hold hold, List<PoppedMessage> all) {
+            this.hold = hold;
             this.all = all;
         }
 
@@ -156,7 +157,7 @@ final class PopDelivery {
 
                         @Override
                         public void settled(ListenerCalls.Call late) {
-                            workers.execute(List.of(), () -> step(() -> apply(popped, late.finish())));
+                            workers.execute(hold, List.of(), () -> step(() -> apply(popped, late.finish())));
                         }
                     });
             boolean isSettled = call.run();
@@ -203,7 +204,8 @@ final class PopDelivery {
 
         private void end() {
             all.forEach(leases::release);
-            var unused = (acks.size() == 1 ? acks.get(0) : Futures.all(acks)).thenRun(() -> workers.release(all));
+            var unused = (acks.size() == 1 ? acks.get(0) : Futures.all(acks))
+                    .thenRun(() -> workers.release(hold, all.size()));
         }
     }
 

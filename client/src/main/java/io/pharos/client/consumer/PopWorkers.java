@@ -44,13 +44,26 @@ final class PopWorkers {
     private volatile boolean stopped;
     private boolean popping;
 
+    /** The messages of one pop. They share the memory of its response, which counts until the last one is released. */
+    static final class Hold {
+        private final long bytes;
+        private int messages;
+
+        private Hold(int messages, long bytes) {
+            this.messages = messages;
+            this.bytes = bytes;
+        }
+    }
+
     /** A task in the pool. {@code fresh} are the messages of which it makes the first call. */
     private final class Job implements Runnable {
+        private final Hold hold;
         private final List<PoppedMessage> fresh;
         private final Runnable task;
         private final long queuedNanos = clock.monotonicNanos();
 
-        Job(List<PoppedMessage> fresh, Runnable task) {
+        Job(Hold hold, List<PoppedMessage> fresh, Runnable task) {
+            this.hold = hold;
             this.fresh = fresh;
             this.task = task;
         }
@@ -149,10 +162,10 @@ final class PopWorkers {
     }
 
     /** Drops the task after {@link #shutDown}. {@code fresh} are the messages of which it makes the first call. */
-    synchronized void execute(List<PoppedMessage> fresh, Runnable task) {
+    synchronized void execute(Hold hold, List<PoppedMessage> fresh, Runnable task) {
         if (!pool.isShutdown()) {
             busy++;
-            pool.execute(new Job(fresh, task));
+            pool.execute(new Job(hold, fresh, task));
         }
     }
 
@@ -174,33 +187,31 @@ final class PopWorkers {
             if (!job.fresh.isEmpty() && pool.remove(job)) {
                 busy--;
                 taken.addAll(job.fresh);
+                release(job.hold, job.fresh.size());
             }
         }
         returning += taken.size();
-        release(taken);
         return taken;
     }
 
     /** Counts the messages of a pop, which must not be empty. */
-    synchronized void hold(List<PoppedMessage> messages) {
-        long bytes = bytesOf(messages);
+    synchronized Hold hold(List<PoppedMessage> messages) {
+        long bytes = messages.stream()
+                .mapToLong(message -> message.pulled().heapBytes())
+                .sum();
         heldMessages += messages.size();
         heldBytes += bytes;
         window.popped(messages.size(), bytes);
+        return new Hold(messages.size(), bytes);
     }
 
-    synchronized void release(List<PoppedMessage> messages) {
-        heldMessages -= messages.size();
-        heldBytes -= bytesOf(messages);
-        signal(clock.monotonicNanos());
-    }
-
-    private static long bytesOf(List<PoppedMessage> messages) {
-        long bytes = 0;
-        for (PoppedMessage message : messages) {
-            bytes += message.pulled().heapBytes();
+    synchronized void release(Hold hold, int messages) {
+        heldMessages -= messages;
+        hold.messages -= messages;
+        if (hold.messages == 0) {
+            heldBytes -= hold.bytes;
         }
-        return bytes;
+        signal(clock.monotonicNanos());
     }
 
     synchronized void addReturning(int messages) {

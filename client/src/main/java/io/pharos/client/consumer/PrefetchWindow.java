@@ -50,7 +50,7 @@ final class PrefetchWindow {
         periodStartNanos = nowNanos + SUSPENSION.toNanos();
     }
 
-    /** {@code heldBytes} is the size of all messages that the consumer holds. */
+    /** {@code heldBytes} is the size of all pops of which the consumer holds a message. */
     int size(long heldBytes, long nowNanos) {
         advance(nowNanos);
         return heldBytes >= maxBytes ? 0 : (int) Math.min(Math.max(previous, current), maxBytes / messageBytes);
