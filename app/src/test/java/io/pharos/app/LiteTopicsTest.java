@@ -158,6 +158,11 @@ class LiteTopicsTest {
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining(owner);
         assertThat(consumer.subscriptions()).isEmpty();
+        try (LiteConsumer late = client.consumer("gateways").startLite("chats")) {
+            assertThatThrownBy(() -> late.subscribe("alice", 0), "it has never seen the group")
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining(owner);
+        }
 
         cluster.startBroker(owner);
         await().until(() -> client.queues("chats").size() == 2);
