@@ -92,8 +92,7 @@ final class AccessChecks {
     }
 
     private static AccessSettings settings(AdminClient client, BrokerRef group, String address) {
-        return new AccessSettings(
-                new BrokerClient(client, new BrokerRef(group.cluster(), group.name(), address, List.of())).config());
+        return new AccessSettings(BrokerClient.at(client, group.name(), address).config());
     }
 
     private static Optional<Finding> laxer(String replica, String other, List<String> settings) {

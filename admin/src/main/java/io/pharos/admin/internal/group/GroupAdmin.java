@@ -211,8 +211,7 @@ public final class GroupAdmin {
 
     /** One name server is enough to find the brokers. */
     private boolean hasAllBrokers(Partial<?> result) {
-        return result.failures().stream()
-                .allMatch(failure -> client.nameServers().contains(failure.target()));
+        return result.ignoring(client.nameServers()).failures().isEmpty();
     }
 
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {

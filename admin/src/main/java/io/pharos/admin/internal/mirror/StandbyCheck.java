@@ -3,7 +3,6 @@ package io.pharos.admin.internal.mirror;
 import io.pharos.admin.internal.access.AccessSettings;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -109,7 +108,7 @@ public record StandbyCheck(AdminClient client, Mirror mirror) {
     }
 
     private Access read(String address) {
-        BrokerClient broker = new BrokerClient(client, new BrokerRef("", mirror.name(), address, List.of()));
+        BrokerClient broker = BrokerClient.at(client, mirror.name(), address);
         KeyValues stats = broker.runtime().stats();
         return new Access(
                 new AccessSettings(broker.config()),

@@ -1,7 +1,6 @@
 package io.pharos.admin.internal.mirror;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.message.Resender;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -91,7 +90,7 @@ public final class TailRecovery {
         String address = mirror.master()
                 .orElseThrow(() -> AdminException.rejected(mirror.name() + " has no master; nothing was sent"))
                 .getKey();
-        BrokerClient master = new BrokerClient(client, new BrokerRef("", mirror.name(), address, List.of()));
+        BrokerClient master = BrokerClient.at(client, mirror.name(), address);
         Map<String, TopicConfig> topics = master.topics();
         Set<String> missing = new TreeSet<>(listing.topics.keySet());
         missing.removeIf(topic -> topics.containsKey(topic) || Resender.groupOf(topic) != null);

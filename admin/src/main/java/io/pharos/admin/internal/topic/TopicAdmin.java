@@ -82,12 +82,7 @@ public final class TopicAdmin {
     public Set<BrokerClient> requireOnAllBrokers(Scope scope, String topic) {
         Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
         // One name server is enough to find the brokers.
-        new Partial<>(
-                        found.value(),
-                        found.failures().stream()
-                                .filter(failure -> !client.nameServers().contains(failure.target()))
-                                .toList())
-                .requireComplete();
+        found.ignoring(client.nameServers()).requireComplete();
         scope.requireOneCluster(found);
         return found.value().keySet();
     }
