@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The machine of one broker: its address, its settings and its disk. */
@@ -111,12 +112,19 @@ final class Node {
         settle();
         // A background thread can rename a temporary file between the listing and the copy.
         Patience.until("the store is copied", () -> {
+            Set<String> segments = segmentsIn(store);
             broker.betweenSnapshots(() -> {
                 Directories.delete(image);
                 Directories.copy(store, image);
             });
-            return true;
+            // No crash leaves queues from before a segment's deletion beside a log from after it.
+            return segmentsIn(image).containsAll(segments);
         });
+    }
+
+    private static Set<String> segmentsIn(Path directory) {
+        String[] names = directory.resolve("commitlog").toFile().list((parent, name) -> name.matches("[0-9]+"));
+        return names == null ? Set.of() : Set.of(names);
     }
 
     /** Stops the broker, and undoes all that it has written since {@link #takeImage}. */
