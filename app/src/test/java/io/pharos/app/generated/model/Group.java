@@ -260,10 +260,14 @@ public final class Group {
         return queue.at(offset);
     }
 
-    /** A group that runs, or has offsets in a topic, gets offsets in the queues of a broker group that is added. */
-    void extended(Topic topic, List<Queue> added, long now) {
-        if (!members.isEmpty() || topic.queues().stream().anyMatch(positions::containsKey)) {
-            added.forEach(queue -> positionOrFirst(queue, now));
+    /** A group that runs, or has offsets in a topic elsewhere, gets those that it lacks on a broker group that is added. */
+    void extended(Topic topic, String broker, long now) {
+        List<Queue> added = topic.queuesOn(broker);
+        if (!members.isEmpty()
+                || topic.queues().stream()
+                        .filter(queue -> !added.contains(queue))
+                        .anyMatch(positions::containsKey)) {
+            added.stream().filter(topic::isRouted).forEach(queue -> positionOrFirst(queue, now));
         }
     }
 

@@ -128,12 +128,10 @@ public final class Model {
         topics.put(name, topic);
     }
 
-    /** Gives a topic queues on a broker group, unless it has them. */
+    /** Gives a topic the queues that it lacks on a broker group, and its consumer groups the offsets there. */
     public void extend(Topic topic, String broker) {
-        if (!topic.brokers().contains(broker)) {
-            topic.extendTo(broker, now());
-            groups().forEach(group -> group.extended(topic, topic.queuesOn(broker), now()));
-        }
+        topic.extendTo(broker, now());
+        groups().forEach(group -> group.extended(topic, broker, now()));
     }
 
     /** A broker group has left with all that it has stored. No pull consumer may run. */

@@ -89,7 +89,9 @@ public final class TopicSteps {
             TopicChange options =
                     withOptions ? optionsOf(extended.settings()) : new TopicChange(null, null, null, null, Map.of());
             World.succeed(new TopicAdmin(world.admin()).create(Scope.ALL, topic, options));
-            world.cluster.brokers().forEach(broker -> world.model.extend(extended, broker));
+            world.cluster.brokers().stream()
+                    .filter(broker -> !extended.brokers().contains(broker))
+                    .forEach(broker -> world.model.extend(extended, broker));
             new ViewSteps.DescribeTopic(topic).run(world);
         }
     }
