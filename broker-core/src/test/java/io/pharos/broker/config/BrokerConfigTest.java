@@ -41,6 +41,7 @@ class BrokerConfigTest {
                         aclEnable=false
                         advertisedPort=0
                         allowRecallWhenBrokerNotWriteable=true
+                        allowWeakerAccess=false
                         asyncLearner=false
                         authenticationEnabled=false
                         authorizationEnabled=false

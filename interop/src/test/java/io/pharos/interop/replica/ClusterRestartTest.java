@@ -120,7 +120,8 @@ class ClusterRestartTest {
         GROUPS.forEach(group -> startBroker(Lab.ownClasspath(), group, added, old + 1));
         run(old, "controller replace n" + old + " n" + added + " " + controllers.get(added));
         run(old, "nameserver replace " + nameServers.get(old) + " " + nameServers.get(added));
-        load.setApacheNameServers(String.join(";", nameServers.subList(old, added + 1)));
+        // Apache's client shuffles a new list, and loses a whole poll if it then picks a stopped name server.
+        load.setApacheNameServers(String.join(";", nameServers.subList(old + 1, added + 1)));
         servers.get(nameServers.get(old)).process().terminate();
         for (String group : GROUPS) {
             long id = state.groups().stream()
