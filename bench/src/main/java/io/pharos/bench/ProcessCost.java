@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,7 +53,11 @@ final class ProcessCost {
             String name = Files.readString(task.resolve("comm")).trim();
             String stat = Files.readString(task.resolve("schedstat"));
             return new ThreadCost(name, Long.parseLong(stat.substring(0, stat.indexOf(' '))));
-        } catch (NoSuchFileException endedMeanwhile) {
+        } catch (IOException failure) {
+            // A thread that ends between the open and the read gives "No such process".
+            if (Files.exists(task)) {
+                throw failure;
+            }
             return new ThreadCost("ended", 0);
         }
     }
