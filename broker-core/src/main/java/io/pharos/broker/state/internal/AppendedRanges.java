@@ -3,6 +3,7 @@ package io.pharos.broker.state.internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -65,6 +66,17 @@ final class AppendedRanges {
         }
         empty = ranges.isEmpty();
         return merged;
+    }
+
+    /** Removes a range if no other can hold an earlier record. Returns whether it has. */
+    synchronized boolean removeIfFirst(Range range) {
+        Iterator<Range> all = ranges.iterator();
+        boolean isFirst = all.hasNext() && all.next().equals(range) && (!all.hasNext() || all.next().from >= range.to);
+        if (isFirst) {
+            ranges.removeFirst();
+            empty = ranges.isEmpty();
+        }
+        return isFirst;
     }
 
     synchronized void clear() {

@@ -79,29 +79,45 @@ public abstract class BatchingLog<C> implements EncodedComponent {
     }
 
     public void flush() {
+        flush(false);
+    }
+
+    /**
+     * As {@link #flush}, with {@link StateWriter#commitDirectly}. That suits requests with many messages each. Small ones are
+     * better left to share a record.
+     */
+    public void flushDirectly() {
+        flush(true);
+    }
+
+    private void flush(boolean directly) {
         synchronized (this) {
             if (writing) {
                 return;
             }
             writing = true;
         }
-        write();
+        write(directly);
     }
 
-    private void write() {
+    private void write(boolean directly) {
+        // Only the first record, or the changes of other threads could keep this one here for ever.
+        boolean isDirect = directly;
         for (Batch<C> batch = nextBatch(); batch != null; batch = nextBatch()) {
             Batch<C> written = batch;
             CompletableFuture<?> confirmed;
             try {
-                confirmed = writer.commit(this, batch.record.toBytes());
+                byte[] record = batch.record.toBytes();
+                confirmed = isDirect ? writer.commitDirectly(this, record) : writer.commit(this, record);
             } catch (RuntimeException refused) {
                 confirmed = CompletableFuture.failedFuture(refused);
             }
             CompletableFuture<?> finished = confirmed.whenComplete((appended, failure) -> finish(written, failure));
             if (!finished.isDone()) {
-                CompletableFuture<?> unused = finished.whenComplete((appended, failure) -> write());
+                CompletableFuture<?> unused = finished.whenComplete((appended, failure) -> write(directly));
                 return;
             }
+            isDirect = false;
         }
     }
 

@@ -5,14 +5,17 @@ import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.message.MessageRecord;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands records to the components whose snapshots do not cover them. Callers synchronize on this object. */
+/** Hands records to the components whose snapshots do not cover them. Callers hold its {@link #lock}. */
 final class Components {
     private static final Logger LOG = LoggerFactory.getLogger(Components.class);
 
     private final List<Slot> slots = new CopyOnWriteArrayList<>();
+
+    final ReentrantLock lock = new ReentrantLock();
 
     static final class Slot {
         final StateComponent component;
@@ -64,6 +67,15 @@ final class Components {
         return name.equals(StateRecord.EPOCH) || name.equals(StateRecord.RESYNC);
     }
 
+    private boolean isNew(long offset) {
+        for (Slot slot : slots) {
+            if (offset >= slot.from) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     List<Slot> all() {
         return slots;
     }
@@ -92,7 +104,7 @@ final class Components {
     }
 
     private void apply(MessageRecord record, long offset) {
-        boolean isNew = slots.stream().anyMatch(slot -> offset >= slot.from);
+        boolean isNew = isNew(offset);
         if (isNew && !record.bodyIsIntact()) {
             onStale.run();
         }

@@ -173,7 +173,8 @@ public final class Snapshots {
     public synchronized void write() throws IOException {
         Map<Slot, Captured> captured = new LinkedHashMap<>();
         long offset;
-        synchronized (components) {
+        components.lock.lock();
+        try {
             offset = catchUp.run();
             for (Slot slot : components.all()) {
                 if (slot.dirty) {
@@ -181,6 +182,8 @@ public final class Snapshots {
                 }
             }
             captured.keySet().forEach(slot -> slot.dirty = false);
+        } finally {
+            components.lock.unlock();
         }
         if (captured.isEmpty() && offset == replayFrom) {
             return;
@@ -214,11 +217,14 @@ public final class Snapshots {
     public synchronized long export(Path target) throws IOException {
         Map<String, StateComponent.Snapshot> captured = new LinkedHashMap<>();
         long offset;
-        synchronized (components) {
+        components.lock.lock();
+        try {
             offset = catchUp.run();
             for (Slot slot : components.all()) {
                 captured.put(slot.component.name(), slot.component.export(target));
             }
+        } finally {
+            components.lock.unlock();
         }
         for (Map.Entry<String, StateComponent.Snapshot> entry : captured.entrySet()) {
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target.resolve(entry.getKey())))) {
@@ -230,7 +236,8 @@ public final class Snapshots {
 
     /** Replaces all state with another replica's {@link #export}. Only records after its offset are applied to it. */
     public synchronized void install(Path source, long offset) throws IOException {
-        synchronized (components) {
+        components.lock.lock();
+        try {
             for (Slot slot : components.all()) {
                 Path file = source.resolve(slot.component.name());
                 if (Files.exists(file)) {
@@ -244,6 +251,8 @@ public final class Snapshots {
                 slot.dirty = true;
             }
             rewind.accept(offset);
+        } finally {
+            components.lock.unlock();
         }
         write();
     }

@@ -43,7 +43,6 @@ public final class StateLog implements StateWriter, AutoCloseable {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean batching = new AtomicBoolean();
 
-    /** Also the lock that calls to components hold. */
     private final Components components = new Components();
 
     private final Snapshots snapshots;
@@ -100,9 +99,12 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** Restores the snapshots and replays the confirmed records after them. */
     public void start() throws IOException {
-        synchronized (components) {
+        components.lock.lock();
+        try {
             applied = snapshots.restore();
             catchUp();
+        } finally {
+            components.lock.unlock();
         }
         snapshots.writeMissing();
         running = true;
@@ -122,9 +124,12 @@ public final class StateLog implements StateWriter, AutoCloseable {
     /** The broker is a slave from now on. The log must be fenced. */
     public void follow() {
         // A catch-up in progress still needs the ranges.
-        synchronized (components) {
+        components.lock.lock();
+        try {
             readAllTo = Long.MAX_VALUE;
             ranges.clear();
+        } finally {
+            components.lock.unlock();
         }
         components.level.forgetAppended();
         failWaiters("the broker is no longer the master; send the request again");
@@ -132,17 +137,23 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** Whether the state includes records from an offset on. */
     public boolean isAheadOf(long end) {
-        synchronized (components) {
+        components.lock.lock();
+        try {
             return applied > end || components.all().stream().anyMatch(slot -> slot.from > end);
+        } finally {
+            components.lock.unlock();
         }
     }
 
     /** Resumes at the log's end if a snapshot or a truncation has left the state after it; false if not. */
     public boolean rewind() throws IOException {
         boolean moved;
-        synchronized (components) {
+        components.lock.lock();
+        try {
             moved = components.rewind(log.end()) || applied > log.end();
             applied = Math.min(applied, log.end());
+        } finally {
+            components.lock.unlock();
         }
         if (moved) {
             LOG.warn("broker state is newer than the commit log, resuming at its end offset=[{}]", log.end());
@@ -180,6 +191,14 @@ public final class StateLog implements StateWriter, AutoCloseable {
     public CompletableFuture<Appended> commit(StateComponent component, byte[] change) {
         requireLevel(component);
         return appendRecord(component, change);
+    }
+
+    @Override
+    public CompletableFuture<Appended> commitDirectly(StateComponent component, byte[] change) {
+        requireLevel(component);
+        Message record =
+                StateRecord.of(component.name(), change, store.settings().storeHost());
+        return track(() -> store.appendState(record), true);
     }
 
     /** Appends a change to a master's fenced log, and returns the log's end. The group must use the component's level. */
@@ -238,7 +257,11 @@ public final class StateLog implements StateWriter, AutoCloseable {
     }
 
     private CompletableFuture<Appended> inRange(Supplier<CompletableFuture<Appended>> append) {
-        AppendedRanges.Range range = ranges.open(log::end);
+        return inRange(ranges.open(log::end), append);
+    }
+
+    private CompletableFuture<Appended> inRange(
+            AppendedRanges.Range range, Supplier<CompletableFuture<Appended>> append) {
         try {
             return append.get();
         } finally {
@@ -247,7 +270,12 @@ public final class StateLog implements StateWriter, AutoCloseable {
     }
 
     private CompletableFuture<Appended> track(Supplier<CompletableFuture<Appended>> append) {
-        CompletableFuture<Appended> stored = inRange(append);
+        return track(append, false);
+    }
+
+    private CompletableFuture<Appended> track(Supplier<CompletableFuture<Appended>> append, boolean directly) {
+        AppendedRanges.Range range = ranges.open(log::end);
+        CompletableFuture<Appended> stored = inRange(range, append);
         CompletableFuture<Appended> result = new CompletableFuture<>();
         var unused = stored.whenComplete((appended, failure) -> {
             if (appended == null) {
@@ -255,10 +283,31 @@ public final class StateLog implements StateWriter, AutoCloseable {
             } else if (!appended.durable()) {
                 result.completeExceptionally(unavailable("the disk did not flush the record in time; try again"));
             } else {
+                if (directly) {
+                    applyIfAlone(range, appended);
+                }
                 completeWhenApplied(appended, result);
             }
         });
         return result;
+    }
+
+    /** Applies a confirmed record on this thread, unless that means waiting for the lock or applying other records first. */
+    private void applyIfAlone(AppendedRanges.Range range, Appended record) {
+        long end = record.endOffset();
+        if (!running || !components.lock.tryLock()) {
+            return;
+        }
+        try {
+            if (unknownState == null && applied >= readAllTo && end <= log.confirmed() && ranges.removeIfFirst(range)) {
+                read(record.physicalOffset(0), end);
+            }
+        } catch (IOException failure) {
+            // The state thread repeats the read, and reports the failure.
+            signal();
+        } finally {
+            components.lock.unlock();
+        }
     }
 
     private void completeWhenApplied(Appended appended, CompletableFuture<Appended> result) {
@@ -291,12 +340,11 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** Runs on every append. */
     private void advanced() {
-        if (applied >= log.confirmed()) {
-            return;
-        }
-        if (hasWaiters || applied < readAllTo) {
+        boolean isBehind = applied < log.confirmed();
+        // Another thread than the state thread may have applied what a waiter needs.
+        if (hasWaiters || (isBehind && applied < readAllTo)) {
             signal();
-        } else if (!ranges.isEmpty() && !batching.get() && !batching.getAndSet(true)) {
+        } else if (isBehind && !ranges.isEmpty() && !batching.get() && !batching.getAndSet(true)) {
             try {
                 thread.schedule(BATCH_DELAY, () -> {
                     batching.set(false);
@@ -336,7 +384,8 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** Applies all confirmed records, and returns their end. */
     public long catchUp() throws IOException {
-        synchronized (components) {
+        components.lock.lock();
+        try {
             if (unknownState != null) {
                 throw new IOException(unknownState);
             }
@@ -349,6 +398,8 @@ public final class StateLog implements StateWriter, AutoCloseable {
             }
             applied = Math.max(applied, confirmed);
             return applied;
+        } finally {
+            components.lock.unlock();
         }
     }
 

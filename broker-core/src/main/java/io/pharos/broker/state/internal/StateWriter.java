@@ -18,6 +18,14 @@ public interface StateWriter {
     CompletableFuture<Appended> commit(StateComponent component, byte[] change);
 
     /**
+     * As {@link #commit}, for a component that applies a record in microseconds and without the disk. If no other record
+     * waits, the thread that confirms this one applies it, which saves two thread switches. That may be the caller's.
+     */
+    default CompletableFuture<Appended> commitDirectly(StateComponent component, byte[] change) {
+        return commit(component, change);
+    }
+
+    /**
      * Raises the group to a component's feature level, or throws if a replica is too old. Call it before you append an
      * ordinary message that only this component makes sense of.
      */

@@ -389,7 +389,7 @@ final class PopPlan {
                 }
             });
         }
-        context.log().flush();
+        context.log().flushDirectly();
         return all.whenComplete((done, failure) -> {
                     context.pendingLeases().addAndGet(-messages);
                     if (failure != null || delivered.isEmpty()) {

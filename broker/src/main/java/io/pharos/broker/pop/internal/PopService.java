@@ -221,13 +221,13 @@ public final class PopService implements MasterService {
     /** Acknowledges messages of one delivery. Repeating it succeeds. Those with a valid receipt count in any case. */
     CompletableFuture<Void> ack(GroupQueue key, List<Long> offsets, long popTime) {
         CompletableFuture<Void> done = addAck(key, offsets, popTime);
-        flush();
+        context.log().flush();
         return done;
     }
 
     /** Writes the acknowledgements that were added. */
     void flush() {
-        context.log().flush();
+        context.log().flushDirectly();
     }
 
     /** As {@link #ack}. A {@link #flush} must follow. */

@@ -34,7 +34,7 @@ class StateLogDemotionTest {
             Recorder recorder = new Recorder(() -> {
                 demotion.start();
                 await().until(() ->
-                        Set.of(Thread.State.BLOCKED, Thread.State.TERMINATED).contains(demotion.getState()));
+                        Set.of(Thread.State.WAITING, Thread.State.TERMINATED).contains(demotion.getState()));
             });
             state.register(recorder);
             var unused = state.commit(recorder, new byte[] {1});
