@@ -9,6 +9,7 @@ import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
 import io.pharos.client.metrics.ClientMetrics;
+import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -18,6 +19,7 @@ import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -36,6 +39,8 @@ public final class SimulatedCluster implements Routes, Rpc {
     public final List<Call> calls = new ArrayList<>();
     /** Sees each request, and may respond. A request without a response times out. */
     public Consumer<Call> brokers = call -> {};
+
+    public volatile Executor network = Runnable::run;
 
     /** As it was sent. A {@link Call} has an {@link UrgentSend} as a plain one. */
     public Request lastRequest;
@@ -138,13 +143,41 @@ public final class SimulatedCluster implements Routes, Rpc {
 
     @Override
     public CompletableFuture<Command> call(String address, Request request, Duration timeout) {
+        Request plain = request instanceof UrgentSend urgent ? urgent.send() : request;
         Call call = new Call(
-                address, request instanceof UrgentSend urgent ? urgent.send() : request, new CompletableFuture<>());
+                address, plain instanceof SendMessage send ? withOwnBody(send) : plain, new CompletableFuture<>());
         calls.add(call);
         lastRequest = request;
         scheduler.schedule(timeout, () -> call.response().completeExceptionally(new TimeoutException("no response")));
         brokers.accept(call);
         return call.response();
+    }
+
+    /** After the response, a producer uses the buffer for another batch. */
+    private static SendMessage withOwnBody(SendMessage send) {
+        return new SendMessage(
+                send.form(),
+                send.producerGroup(),
+                send.topic(),
+                send.defaultTopic(),
+                send.defaultTopicQueues(),
+                send.queueId(),
+                send.sysFlag(),
+                send.bornMillis(),
+                send.flag(),
+                send.properties(),
+                send.reconsumeTimes(),
+                send.unitMode(),
+                send.maxReconsumeTimes(),
+                send.batch(),
+                ByteBuffer.allocate(send.body().remaining())
+                        .put(send.body().duplicate())
+                        .flip());
+    }
+
+    @Override
+    public void onNetworkThread(Runnable task) {
+        network.execute(task);
     }
 
     @Override

@@ -32,7 +32,7 @@ final class Batch {
 
     private static final String BATCH_PROPERTIES = MessageProperties.format(Map.of(MessageProperties.WAIT, "true"));
 
-    /** The last compressed batch's buffer. A new one has to be zeroed, and is not in the CPU's cache. */
+    /** The buffer of an earlier batch. A new one has to be zeroed, and is not in the CPU's cache. */
     private static final AtomicReference<@Nullable ByteBuffer> SPARE = new AtomicReference<>();
 
     final List<PendingSend> sends;
@@ -42,11 +42,19 @@ final class Batch {
     final long startNanos;
     final boolean hasSynchronous;
 
-    /** The size of its messages, less what {@link #toRequest} has saved by compression. */
+    /** The size of its messages, or of the request's body once that is compressed. */
     int bytes;
+
+    /** Set by {@link #toRequest}. */
+    boolean isCompressed;
 
     /** How many of its messages have failed while the request was in flight. */
     int expired;
+
+    private final boolean isForBatchTopic;
+
+    /** The request's body, if a later batch may use it. */
+    private @Nullable ByteBuffer ownBody;
 
     Batch(List<PendingSend> sends, Lane lane, MessageQueue queue, BrokerWindow broker, long startNanos) {
         this.sends = sends;
@@ -54,6 +62,7 @@ final class Batch {
         this.queue = queue;
         this.broker = broker;
         this.startNanos = startNanos;
+        isForBatchTopic = broker.hasBatchTopic;
         int total = 0;
         boolean synchronous = false;
         for (PendingSend send : sends) {
@@ -64,6 +73,7 @@ final class Batch {
         hasSynchronous = synchronous;
     }
 
+    /** Needs no lock. */
     SendMessage toRequest(ProducerSettings settings) {
         EncodedMessage first = sends.get(0).message;
         boolean single = sends.size() == 1;
@@ -72,9 +82,9 @@ final class Batch {
         String properties = single ? first.properties() : BATCH_PROPERTIES;
         int sysFlag = first.sysFlag();
         // The members of a packed batch have no compression flags of their own.
-        boolean isPacked = !single && broker.hasBatchTopic && sysFlag == 0;
+        boolean isPacked = !single && isForBatchTopic && sysFlag == 0;
         int compression = isPacked ? settings.batchCompression() : 0;
-        ByteBuffer body = single ? first.body() : body(compression == 0 ? null : SPARE.getAndSet(null));
+        ByteBuffer body = single ? first.body() : body(SPARE.getAndSet(null));
         if (isPacked) {
             properties += InnerBatch.describe(sends.size(), body.remaining());
             sysFlag = InnerBatch.FLAGS;
@@ -84,7 +94,9 @@ final class Batch {
             SPARE.set(body);
             sysFlag |= compression;
             body = compressed;
-            bytes = compressed.remaining();
+            isCompressed = true;
+        } else if (!single) {
+            ownBody = body;
         }
         return new SendMessage(
                 single ? SendMessage.Form.SHORT : SendMessage.Form.BATCH,
@@ -102,6 +114,13 @@ final class Batch {
                 null,
                 !single,
                 body);
+    }
+
+    /** The broker has responded, so the request's body is no longer read. */
+    void recycleBody() {
+        if (ownBody != null) {
+            SPARE.set(ownBody);
+        }
     }
 
     /** Tells the broker if a message has little time left, so that a quota does not delay it beyond its deadline. */

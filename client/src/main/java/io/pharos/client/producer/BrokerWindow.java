@@ -65,6 +65,11 @@ final class BrokerWindow {
         bytes += requestBytes;
     }
 
+    /** Compression has made a request smaller. */
+    void shrunk(int savedBytes) {
+        bytes -= savedBytes;
+    }
+
     void ended(int requestBytes) {
         requests--;
         producerRequests.decrementAndGet();

@@ -3,6 +3,7 @@ package io.pharos.client.producer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,8 +22,12 @@ final class Completions {
         this.buffer = buffer;
     }
 
-    /** Each send has its receipt or failure set. */
-    void complete(List<PendingSend> sends) {
+    /**
+     * Each send has its receipt or failure set.
+     *
+     * @param unlocked wakes the waiting threads. They send again at once, so it must run without the lock of their topic
+     */
+    void complete(List<PendingSend> sends, Executor unlocked) {
         List<PendingSend> synchronous = new ArrayList<>();
         List<PendingSend> asynchronous = new ArrayList<>(sends.size());
         for (PendingSend send : sends) {
@@ -30,7 +35,7 @@ final class Completions {
             (send.synchronous ? synchronous : asynchronous).add(send);
         }
         if (!synchronous.isEmpty()) {
-            buffer.complete(synchronous);
+            unlocked.execute(() -> buffer.complete(synchronous));
         }
         if (!asynchronous.isEmpty()) {
             callbacks.execute(() -> buffer.complete(asynchronous));

@@ -238,7 +238,6 @@ final class TopicSender {
                 queue,
                 broker,
                 context.clock().monotonicNanos());
-        SendMessage message = batch.toRequest(settings);
         lane.requests++;
         broker.started(batch.bytes);
         // Giving up early helps only if another broker can take the messages; otherwise it just creates duplicates.
@@ -246,12 +245,42 @@ final class TopicSender {
                 ? Collections.min(
                         List.of(context.requestTimeout(), settings.sendTimeout().dividedBy(3)))
                 : settings.sendTimeout();
-        CompletableFuture<Acknowledgement> request = rpc.callChecked(
-                        broker.address, batch.withDeadline(message, timeout, settings.sendTimeout()), timeout)
-                .thenApply(response ->
-                        Acknowledgement.of(response.ext(), batch.sends.size(), batch.sends.get(0).observed != null));
+        CompletableFuture<Acknowledgement> request = new CompletableFuture<>();
         inFlight.put(batch, request);
         guard.when(request, response -> acknowledged(batch, response), failure -> failed(batch, failure));
+        // Copying and compressing under the lock would stall the sending threads. One thread keeps the requests in
+        // order.
+        rpc.onNetworkThread(() -> transmit(batch, timeout, request));
+    }
+
+    private void transmit(Batch batch, Duration timeout, CompletableFuture<Acknowledgement> request) {
+        try {
+            SendMessage message = batch.toRequest(settings);
+            if (batch.isCompressed) {
+                guard.run(() -> countCompressed(batch, message.body().remaining()));
+            }
+            var unused = rpc.callChecked(
+                            batch.broker.address, batch.withDeadline(message, timeout, settings.sendTimeout()), timeout)
+                    .thenApply(response ->
+                            Acknowledgement.of(response.ext(), batch.sends.size(), batch.sends.get(0).observed != null))
+                    .whenComplete((response, failure) -> {
+                        if (failure == null) {
+                            batch.recycleBody();
+                            request.complete(response);
+                        } else {
+                            request.completeExceptionally(failure);
+                        }
+                    });
+        } catch (RuntimeException failure) {
+            request.completeExceptionally(failure);
+        }
+    }
+
+    private void countCompressed(Batch batch, int bytes) {
+        if (inFlight.containsKey(batch)) {
+            batch.broker.shrunk(batch.bytes - bytes);
+            batch.bytes = bytes;
+        }
     }
 
     /** The brokers that may store the batch. */
@@ -275,7 +304,7 @@ final class TopicSender {
         context.metrics().sent(topic, count, context.clock().monotonicNanos() - batch.startNanos);
         pending -= count;
         if (batch.hasSynchronous) {
-            completions.complete(batch.acknowledge(topic, response, 0, batch.sends.size()));
+            completions.complete(batch.acknowledge(topic, response, 0, batch.sends.size()), rpc::onNetworkThread);
         } else if (count > 0) {
             completions.acknowledgeLater(batch, topic, response);
         }
@@ -427,7 +456,7 @@ final class TopicSender {
             sends.forEach(send -> send.failure = failure);
             context.metrics().sendFailed(topic, sends.size());
             pending -= sends.size();
-            completions.complete(sends);
+            completions.complete(sends, rpc::onNetworkThread);
         }
     }
 }

@@ -24,7 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,6 +61,26 @@ class ProducerSimulationTest {
     private String brokerOf(CompletableFuture<SendReceipt> sent) {
         assertThat(sent).succeedsWithin(CALLBACK);
         return sent.join().queue().brokerName();
+    }
+
+    @Test
+    void networkThreadBuildsRequestsInOrderAndWakesWaitingSenders() throws Exception {
+        BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+        cluster.route(Map.of("a", 6));
+        cluster.network = tasks::add;
+        var unused = send(Message.of("T", "first"));
+        FutureTask<SendReceipt> waiting = new FutureTask<>(() -> producer.send(Message.of("T", "second")));
+        new Thread(waiting).start();
+        List<Runnable> requests = List.of(tasks.take(), tasks.take());
+        assertThat(cluster.calls).isEmpty();
+
+        requests.forEach(Runnable::run);
+        assertThat(cluster.calls).flatExtracting(ProducerSimulationTest::bodies).containsExactly("first", "second");
+        cluster.calls.get(1).respond(STORED);
+        assertThat(waiting).isNotDone();
+        tasks.remove().run();
+
+        assertThat(waiting).succeedsWithin(CALLBACK);
     }
 
     @Test
