@@ -141,11 +141,12 @@ final class ReadCursor {
             next = end;
             return true;
         }
-        if (!request.mayBlock && unpackedBytes > MAX_QUICK_BYTES && batches.find(record) == null) {
+        long first = Math.max(next, record.queueOffset());
+        if (!request.mayBlock && unpackedBytes > MAX_QUICK_BYTES && !batches.has(record, first)) {
             mustBlock = true;
             return false;
         }
-        BatchMembers members = membersOf(record, count);
+        BatchMembers members = InnerBatch.messages(record) == count ? membersOf(record, first) : null;
         if (members == null) {
             skip(record.physicalOffset(), record.queueOffset(), end);
             return true;
@@ -154,10 +155,9 @@ final class ReadCursor {
         return next == end && membersLeft > 0;
     }
 
-    private @Nullable BatchMembers membersOf(MessageRecord record, int count) {
+    private @Nullable BatchMembers membersOf(MessageRecord record, long queueOffset) {
         try {
-            BatchMembers members = batches.unpack(record);
-            return members.count() == count ? members : null;
+            return batches.unpack(record, queueOffset, request.maxMessages != 1);
         } catch (IOException malformed) {
             return null;
         }

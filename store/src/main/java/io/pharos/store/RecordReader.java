@@ -82,9 +82,12 @@ final class RecordReader {
             return Optional.of(record.copy());
         }
         try {
-            BatchMembers members = batches.unpack(record);
-            long index = physical - record.physicalOffset();
-            return index < members.count() ? Optional.of(members.record((int) index)) : Optional.empty();
+            long queueOffset = record.queueOffset() + physical - record.physicalOffset();
+            BatchMembers members = batches.unpack(record, queueOffset, false);
+            return members.contains(queueOffset)
+                    ? Optional.of(
+                            members.record((int) (queueOffset - members.shared().queueOffset())))
+                    : Optional.empty();
         } catch (IOException malformed) {
             return Optional.empty();
         }

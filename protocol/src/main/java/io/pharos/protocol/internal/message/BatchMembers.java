@@ -87,6 +87,35 @@ public final class BatchMembers {
         return new BatchMembers(record, properties, batch, starts, count);
     }
 
+    private BatchMembers(BatchMembers whole, int from, int to) {
+        count = to - from;
+        int start = whole.starts[from];
+        batch = ByteBuffer.allocate(whole.starts[to] - start).put(0, whole.batch, start, whole.starts[to] - start);
+        starts = Arrays.copyOfRange(whole.starts, from, to + 1);
+        Arrays.setAll(starts, index -> starts[index] - start);
+        added = whole.added;
+        headerBytes = whole.headerBytes;
+        template = whole.template.clone();
+        ByteBuffer view = ByteBuffer.wrap(template)
+                .putLong(RecordFormat.QUEUE_OFFSET_AT, whole.shared.queueOffset() + from)
+                .putLong(RecordFormat.PHYSICAL_OFFSET_AT, whole.shared.physicalOffset() + from);
+        shared = Objects.requireNonNull(MessageRecord.at(view, 0, template.length));
+    }
+
+    /** A copy of the members from an index on, as many as fit a size and at least one. They keep their offsets. */
+    public BatchMembers part(int from, int maxBytes) {
+        int to = from + 1;
+        while (to < count && starts[to + 1] - starts[from] <= maxBytes) {
+            to++;
+        }
+        return new BatchMembers(this, from, to);
+    }
+
+    /** Whether a member has this queue offset. */
+    public boolean contains(long queueOffset) {
+        return queueOffset >= shared.queueOffset() && queueOffset < shared.queueOffset() + count;
+    }
+
     private static boolean isConsistent(ByteBuffer batch, int at) {
         int left = batch.limit() - at;
         int size = left < FIXED_BYTES ? 0 : batch.getInt(at);
