@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -111,13 +112,15 @@ final class RabbitQueue implements WorkQueue, ProduceTarget {
     @Override
     public Workers startWorkers() {
         List<Connection> connections = new ArrayList<>();
+        Map<String, Channel> consumers = new HashMap<>();
         return new Workers() {
             @Override
             public void drain(Tally tally) throws IOException {
                 while (connections.size() < WORKERS) {
                     Connection connection = nodes.connect(0);
                     connections.add(connection);
-                    consume(connection.createChannel(), tally);
+                    Channel channel = connection.createChannel();
+                    consumers.put(consume(channel, tally), channel);
                 }
                 tally.await();
             }
@@ -125,6 +128,12 @@ final class RabbitQueue implements WorkQueue, ProduceTarget {
             /** Unacknowledged messages return to the queue. */
             @Override
             public void rest() throws IOException {
+                // A channel under flow control holds acknowledgements back. Cancelling sends them, and closing does
+                // not.
+                for (Map.Entry<String, Channel> consumer : consumers.entrySet()) {
+                    consumer.getValue().basicCancel(consumer.getKey());
+                }
+                consumers.clear();
                 for (Connection connection : connections) {
                     connection.close();
                 }
@@ -138,9 +147,10 @@ final class RabbitQueue implements WorkQueue, ProduceTarget {
         };
     }
 
-    private static void consume(Channel channel, Tally tally) throws IOException {
+    /** Returns the consumer's tag. */
+    private static String consume(Channel channel, Tally tally) throws IOException {
         channel.basicQos(PREFETCH);
-        channel.basicConsume(
+        return channel.basicConsume(
                 TOPIC,
                 false,
                 (consumer, delivery) -> {
