@@ -22,6 +22,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.Records;
+import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.MessageStore;
@@ -39,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Pop, acknowledgement and change of invisible time. Each takes effect once it is confirmed in the log. Thread-safe. */
@@ -457,10 +459,13 @@ public final class PopService implements MasterService {
 
     /** A group's offsets were reset. */
     public void offsetsReset(String group, String topic) {
-        Poller poller = findPoller(group, topic);
-        if (poller != null) {
-            poller.realign();
-        }
+        // The queues of a retry topic are read by the pops of the group's other topics.
+        Stream<Poller> readers = topic.startsWith(Names.RETRY)
+                ? pollers.entrySet().stream()
+                        .filter(poller -> poller.getKey().group().equals(group))
+                        .map(Map.Entry::getValue)
+                : Stream.ofNullable(findPoller(group, topic));
+        readers.forEach(Poller::realign);
     }
 
     /** A client has set a group's offset. As in Apache RocketMQ, pops continue there. */

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.broker.client.FakeConnection;
+import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
@@ -321,5 +323,27 @@ class PopModelTest {
         world.timer.advance(Duration.ofMillis(4_100));
         world.settle();
         assertThat(redeliveries).isEqualTo(2);
+    }
+
+    @Test
+    void nextPopFollowsAResetOfARetryQueue() throws IOException {
+        world = new PopWorld(directory, ROOMY);
+        world.offsets.popProgress().add(new PopProgress() {
+            @Override
+            public void offsetsReset(String group, String topic) {
+                world.service.offsetsReset(group, topic);
+            }
+        });
+        String retries = PopReceipt.storedTopic(GROUP, TOPIC, 2);
+        world.retryQueues.add(new GroupQueue(GROUP, retries, 0));
+        assertThat(popNow(GROUP, 32, 0).join().deliveries()).isEmpty();
+        world.send(retries, 0, "moved");
+        String kept = world.send(retries, 0, "kept");
+
+        world.offsets.reset(GROUP, retries, 0, 1);
+
+        assertThat(popNow(GROUP, 32, 0).join().deliveries())
+                .extracting(delivery -> PopWorld.idOf(delivery.record()))
+                .containsExactly(kept);
     }
 }

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A pop service on one thread, whose log records are confirmed, failed or lost when a test says so. */
 final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseable {
@@ -48,6 +49,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     final ManualScheduler timer = new ManualScheduler(clock);
     final Deque<Runnable> tasks = new ArrayDeque<>();
     final Set<String> deadLetters = new HashSet<>();
+    final List<GroupQueue> retryQueues = new ArrayList<>();
     final Offsets offsets;
     PopService service;
 
@@ -128,8 +130,12 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
 
     /** Returns the message's id. */
     String send(int queueId, String tag) {
+        return send(TOPIC, queueId, tag);
+    }
+
+    String send(String topic, int queueId, String tag) {
         Message message = new Message(
-                TOPIC,
+                topic,
                 queueId,
                 0,
                 0,
@@ -207,8 +213,9 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
 
     @Override
     public List<GroupQueue> queues(String group, String topic, int queueId) {
-        return IntStream.range(0, QUEUES)
-                .mapToObj(id -> new GroupQueue(group, topic, id))
+        return Stream.concat(
+                        IntStream.range(0, QUEUES).mapToObj(id -> new GroupQueue(group, topic, id)),
+                        retryQueues.stream())
                 .toList();
     }
 
