@@ -78,6 +78,9 @@ final class TopicSender {
     private boolean ticking;
     private int pending;
 
+    /** Responses whose waiting threads are being woken. A dispatch follows each. */
+    private int wakings;
+
     TopicSender(
             String topic,
             ClientContext context,
@@ -109,18 +112,20 @@ final class TopicSender {
             }
             pending++;
             if (send.message.isOrdered()) {
-                if (ordered.add(send)) {
+                if (ordered.add(send) && wakings == 0) {
                     dispatchOrdered(send.startNanos);
                 }
             } else if (GroupLanes.isTied(send)) {
                 tied.laneOf(send).add(send);
-                dispatchTied(send.startNanos);
+                if (wakings == 0) {
+                    dispatchTied(send.startNanos);
+                }
             } else {
                 boolean wasEmpty = unordered.isEmpty();
                 boolean wasFull = unordered.hasFullBatch(settings.maxBatchBytes());
                 unordered.add(send);
                 // Earlier messages that wait have found no capacity, and a response or the timer tries again.
-                if (wasEmpty || wasFull != unordered.hasFullBatch(settings.maxBatchBytes())) {
+                if (wakings == 0 && (wasEmpty || wasFull != unordered.hasFullBatch(settings.maxBatchBytes()))) {
                     dispatchUnordered(send.startNanos);
                 }
             }
@@ -305,10 +310,22 @@ final class TopicSender {
         pending -= count;
         if (batch.hasSynchronous) {
             completions.complete(batch.acknowledge(topic, response, 0, batch.sends.size()), rpc::onNetworkThread);
-        } else if (count > 0) {
+            dispatchAfterWaking();
+            return;
+        }
+        if (count > 0) {
             completions.acknowledgeLater(batch, topic, response);
         }
         dispatch();
+    }
+
+    /** Woken threads send again at once. The first of them would otherwise take the free request for its one message. */
+    private void dispatchAfterWaking() {
+        wakings++;
+        rpc.onNetworkThread(() -> guard.run(() -> {
+            wakings--;
+            dispatch();
+        }));
     }
 
     private void failed(Batch batch, PharosException cause) {

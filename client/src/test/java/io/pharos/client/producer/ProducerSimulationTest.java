@@ -81,6 +81,14 @@ class ProducerSimulationTest {
         tasks.remove().run();
 
         assertThat(waiting).succeedsWithin(CALLBACK);
+
+        // What the woken threads send shares one request.
+        producer.sendOneWay(Message.of("T", "third"));
+        producer.sendOneWay(Message.of("T", "fourth"));
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+        assertThat(bodies(cluster.calls.get(2))).containsExactly("third", "fourth");
     }
 
     @Test
