@@ -182,7 +182,7 @@ final class Retention {
             return false;
         }
         long keepMillis = localMillis.getAsLong();
-        return keepMillis == 0 || newestMillis(segments) <= clock.wallMillis() - keepMillis;
+        return keepMillis == 0 || time.cutoff(keepMillis).covers(segments[0].end(), newestMillis(segments));
     }
 
     private boolean isTiered() {
@@ -360,7 +360,7 @@ final class Retention {
                 ? "retention time expired"
                 : isForced(segments) ? "the disk is " + percent + " % full" : "";
         if (reason.isEmpty() && exceedsLocalBytes(segments)) {
-            reason = "the second tier has it, and the log exceeds tieredLocalBytes";
+            reason = "tiered storage has it, and the log exceeds tieredLocalBytes";
         }
         if (reason.isEmpty()) {
             requested &= expired;

@@ -293,7 +293,33 @@ class TieredStoreTest {
             await().until(() -> checks.get() > before + 2);
             assertThat(store.logStart()).isZero();
 
-            clock.advance(Duration.ofHours(1));
+            clock.advance(Duration.ofHours(1).plusMillis(1));
+            await().until(() -> store.logStart() > 0);
+        }
+    }
+
+    @Test
+    void clockJumpDeletesNoSegmentThatMustBeLocal() throws Exception {
+        try (MessageStore store = StoreRig.open(settings(StoreRig.SEGMENT), clock);
+                TieredStore tier = new TieredStore(store, directory, 1)) {
+            store.expiry().holdClockJumps(Duration.ofDays(1));
+            AtomicInteger checks = new AtomicInteger();
+            store.localTier().keepLocal(() -> {
+                checks.incrementAndGet();
+                return Duration.ofHours(1).toMillis();
+            });
+            for (int i = 0; i < 2; i++) {
+                store.append(StoreRig.message("T", 0, "x".repeat(40_000)), true).get();
+            }
+            assertThat(store.checkpoint()).isTrue();
+            tier.upload(topic -> 1);
+
+            clock.jumpWallTo(clock.wallMillis() + Duration.ofHours(2).toMillis());
+            int before = checks.get();
+            await().until(() -> checks.get() > before + 2 || store.logStart() > 0);
+            assertThat(store.logStart()).isZero();
+
+            clock.advance(Duration.ofHours(1).plusMillis(1));
             await().until(() -> store.logStart() > 0);
         }
     }
