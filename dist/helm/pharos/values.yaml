@@ -68,7 +68,7 @@ tls:
   secret: ""
 
 tier:
-  # The second tier, such as s3://BUCKET/PREFIX. Each group stores under URL/GROUP.
+  # Tiered storage, such as s3://BUCKET/PREFIX. Each group stores under URL/GROUP.
   url: ""
   # Whole URLs for single groups, such as one that has used a tier before: {broker-a: s3://BUCKET/OLD-PREFIX}
   groupUrls: {}

@@ -14,7 +14,7 @@
 {{- $tier := .Values.tier | default dict }}
 {{- with .Values.broker.config.tieredStoreUrl }}
 {{- if or $tier.url (gt (len $.Values.groups) 1) }}
-{{- fail "each group needs its own second tier; replace broker.config.tieredStoreUrl with tier.url, and keep the URL of the group that has used it in tier.groupUrls" }}
+{{- fail "each group needs its own tiered storage; replace broker.config.tieredStoreUrl with tier.url, and keep the URL of the group that has used it in tier.groupUrls" }}
 {{- end }}
 {{- end }}
 {{- if and $tier.groupUrls (not $tier.url) }}

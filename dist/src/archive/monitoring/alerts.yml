@@ -285,7 +285,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot use its second tier."
+          summary: "{{ $labels.instance }} cannot use tiered storage."
           runbook: docs/operations/monitoring.md#pharostierfailing
 
       - alert: PharosUploadLagging

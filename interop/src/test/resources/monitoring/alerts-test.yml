@@ -300,7 +300,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: pharos, instance: a}
             exp_annotations:
-              summary: a cannot use its second tier.
+              summary: a cannot use tiered storage.
               runbook: docs/operations/monitoring.md#pharostierfailing
   - interval: 1m
     input_series:
@@ -313,7 +313,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: pharos, instance: a}
             exp_annotations:
-              summary: a cannot use its second tier.
+              summary: a cannot use tiered storage.
               runbook: docs/operations/monitoring.md#pharostierfailing
   - interval: 1m
     input_series:

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 @Command(
         mixinStandardHelpOptions = true,
         name = "restore",
-        description = "Rebuilds a broker's store from the backup in its second tier.",
+        description = "Rebuilds a broker's store from the backup in tiered storage.",
         sortOptions = false)
 final class RestoreCommand implements Callable<Integer> {
     @Spec

@@ -52,7 +52,7 @@ class StorageCommandsTest {
                     directory.resolve("cluster.yaml"), "topics: {orders: {attributes: {reserve.time: '24'}}}");
             assertThat(rig.run("apply -f " + file)).contains("a shorter retention would hide messages of topic orders");
             assertThat(rig.run("storage status")).contains("b orders 30d 4 4.");
-            assertThat(rig.run("storage verify")).contains("no broker has a second tier");
+            assertThat(rig.run("storage verify")).contains("no broker has tiered storage");
 
             assertThat(rig.run("topic update orders --retention 1d --yes")).contains("retention 1d");
 
@@ -107,7 +107,7 @@ class StorageCommandsTest {
             rig.send(1, "new", 1, 10);
             rig.advanceClock(Duration.ofHours(1));
             await().untilAsserted(() -> assertThat(rig.run("doctor"))
-                    .contains("the second tier fails", "exceeds tieredLocalBytes=1", "s ahead, and retention"));
+                    .contains("tiered storage fails", "exceeds tieredLocalBytes=1", "s ahead, and retention"));
         }
     }
 
@@ -159,7 +159,7 @@ class StorageCommandsTest {
             await().untilAsserted(() -> assertThat(rig.run("storage status"))
                     .containsPattern("b orders 30d 3 39\\d.\\dKiB 1.1MiB 2 ordinary\n"));
 
-            assertThat(rig.run("drain status b")).contains("2 messages exist only in the second tier file://" + tier);
+            assertThat(rig.run("drain status b")).contains("2 messages exist only in tiered storage file://" + tier);
             assertThat(rig.messages(1)).containsExactly("old0", "old1", "new0");
 
             Path pack;
@@ -173,7 +173,7 @@ class StorageCommandsTest {
             assertThat(rig.run("storage verify --deep")).doesNotContain("missing", "corrupt");
 
             rig.restart(1);
-            assertThat(log.of("older messages exist only in the second tier")).isNotEmpty();
+            assertThat(log.of("older messages exist only in tiered storage")).isNotEmpty();
             rig.awaitOutput("topic update orders --retention 5d --yes", "retention 5d");
             rig.awaitMessagesEverywhere(List.of("new0"));
         }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         name = "bench/tier",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Measures the second storage tier on the default heap, and prints a table.")
+        description = "Measures tiered storage on the default heap, and prints a table.")
 public final class TierBenchmark implements Callable<Integer> {
     private static final int KIB = 1 << 10;
     private static final int SMALL_BYTES = 200;

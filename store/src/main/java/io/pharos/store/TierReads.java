@@ -82,7 +82,7 @@ final class TierReads {
             MessageRecord record = tier.messageAt(queue, offset);
             return record == null ? -1 : record.storeMillis();
         } catch (IOException outage) {
-            LOG.debug("store time not read from the second tier queue=[{}] offset=[{}]", queue, offset, outage);
+            LOG.debug("store time not read from tiered storage queue=[{}] offset=[{}]", queue, offset, outage);
             return -1;
         }
     }

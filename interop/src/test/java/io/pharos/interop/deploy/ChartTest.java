@@ -147,7 +147,7 @@ class ChartTest {
             broker.memroy=1Gi                                    | memroy
             image.repository=                                    | image.repository is required
             replicas=1,groups={a,b}                              | list one group
-            groups={a,b},broker.config.tieredStoreUrl=s3://mq/a  | each group needs its own second tier
+            groups={a,b},broker.config.tieredStoreUrl=s3://mq/a  | each group needs its own tiered storage
             external.host=h                                      | needs auth.secret
             auth.secret=a,external.host=h,external.brokerPorts=null | node ports for the group broker-a
             auth.secret=a,external.host=h,external.nameServerPort=30908 | gives pharos-broker-a-0 a node port of pharos-nameserver-0

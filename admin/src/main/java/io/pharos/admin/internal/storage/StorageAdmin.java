@@ -60,7 +60,7 @@ public final class StorageAdmin {
                 .map(StorageStatus::tier)
                 .filter(tier -> tier.tierOnlyMessages() > 0)
                 .map(
-                        tier -> tier.tierOnlyMessages() + " messages exist only in the second tier " + tier.url()
+                        tier -> tier.tierOnlyMessages() + " messages exist only in tiered storage " + tier.url()
                                 + ". Only " + broker.name()
                                 + " can read them, Apache RocketMQ cannot, and nothing deletes them while it is stopped; see 'pharos storage status'");
     }

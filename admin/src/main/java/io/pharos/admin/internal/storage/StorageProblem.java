@@ -24,7 +24,7 @@ public record StorageProblem(String problem, String remedy) {
         StorageStatus.Tier tier = status.tier();
         if (tier != null && !tier.problem().isEmpty()) {
             problems.add(new StorageProblem(
-                    "the second tier fails: " + tier.problem(),
+                    "tiered storage fails: " + tier.problem(),
                     "the broker retries, but rejects sends once its disk is full"));
         }
         if (tier != null && !tier.localExcess().isEmpty()) {
@@ -40,7 +40,7 @@ public record StorageProblem(String problem, String remedy) {
                 .filter(tier -> tier.problem().isEmpty()
                         && tier.lagMillis() > window.plus(UPLOAD_TIME).toMillis())
                 .map(tier -> new StorageProblem(
-                        "a message has waited " + tier.lagMillis() / 1_000 + " s for its upload to the second tier",
+                        "a message has waited " + tier.lagMillis() / 1_000 + " s for its upload to tiered storage",
                         "unless the tier is new and catching up, check the connection to " + tier.url()
                                 + " and its bandwidth"));
     }

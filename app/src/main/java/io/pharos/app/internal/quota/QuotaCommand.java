@@ -119,7 +119,7 @@ public final class QuotaCommand extends CommandGroup {
                 names = "--cold-bytes-out",
                 paramLabel = "N",
                 converter = Amount.class,
-                description = "Bytes per second that a consumer group reads from the disk or the second tier.")
+                description = "Bytes per second that a consumer group reads from the disk or tiered storage.")
         void coldBytesOut(long value) {
             limits.put(Limit.COLD_BYTES_OUT, value);
         }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** The verbs of {@code pharos storage}. */
 @Command(
         name = "storage",
-        description = "Shows what brokers store in each tier, and verifies the second tier.",
+        description = "Shows what brokers store, and verifies tiered storage.",
         subcommands = {StorageCommand.Status.class, StorageCommand.Verify.class})
 public final class StorageCommand extends CommandGroup {
 
@@ -57,7 +57,7 @@ public final class StorageCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            description = "Checks that the second tier has every object of the catalog. Changes nothing.")
+            description = "Checks that tiered storage has every object of the catalog. Changes nothing.")
     static final class Verify extends ClientCommand {
         @Option(
                 names = "--deep",
@@ -71,7 +71,7 @@ public final class StorageCommand extends CommandGroup {
         protected int run() {
             Partial<List<StorageAdmin.Verification>> found = new StorageAdmin(admin()).verify(scope.get(), deep);
             if (found.failures().isEmpty() && found.value().stream().allMatch(broker -> broker.result() == null)) {
-                return fail("no broker has a second tier; set tieredStoreUrl");
+                return fail("no broker has tiered storage; set tieredStoreUrl");
             }
             int code = output().report("brokers", found, this::print);
             return found.value().stream().allMatch(StorageAdmin.Verification::isIntact)

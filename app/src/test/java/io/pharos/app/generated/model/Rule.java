@@ -34,7 +34,7 @@ public enum Rule {
             "A lite topic is delivered in order to its subscriber, one delivery at a time.",
             "applications/lite-topics.md"),
     RETENTION("A message expires after its retention, and never early.", "cluster/storage.md"),
-    TIER("The second tier has every object that was uploaded.", "cluster/tiered-storage.md"),
+    TIER("Tiered storage has every object that was uploaded.", "cluster/tiered-storage.md"),
     RIGHTS("The most specific entry of an enabled user decides, at once.", "security/users.md"),
     QUOTA("A quota is kept, and rejects no request within it.", "security/quotas.md"),
     DRAIN("A drain waits for unconsumed and waiting messages.", "operations/drain.md"),

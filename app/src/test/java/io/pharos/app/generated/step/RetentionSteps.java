@@ -111,7 +111,7 @@ public final class RetentionSteps {
     public record MoveToTier(String broker) implements Step {
         @Override
         public String sentence() {
-            return "The log of " + broker + " moves to the second tier";
+            return "The log of " + broker + " moves to tiered storage";
         }
 
         @Override

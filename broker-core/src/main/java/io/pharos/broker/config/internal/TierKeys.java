@@ -22,7 +22,7 @@ public final class TierKeys {
             "tieredStoreUrl",
             "",
             Use.PLACE,
-            "The second tier: file:///DIRECTORY or s3://BUCKET/PREFIX, the same on all replicas. off gives up a tier and its messages.");
+            "The location of tiered storage: file:///DIRECTORY or s3://BUCKET/PREFIX, the same on all replicas. off gives it up, with its messages.");
     public static final ConfigKey<Long> WINDOW_SECONDS = number(
             "tieredWindowSeconds", 900, 1, 86_400, Use.START, "The longest time that a message waits for its upload.");
     public static final ConfigKey<Long> LOCAL_BYTES = number(
@@ -52,7 +52,7 @@ public final class TierKeys {
         if (!isConfigured(config)) {
             return Stream.of(config.get(BACKUP) ? BACKUP : null, config.get(LOCAL_BYTES) > 0 ? LOCAL_BYTES : null)
                     .filter(Objects::nonNull)
-                    .map(key -> key + " needs a second tier; set tieredStoreUrl, or remove the key")
+                    .map(key -> key + " needs tiered storage; set tieredStoreUrl, or remove the key")
                     .toList();
         }
         try {

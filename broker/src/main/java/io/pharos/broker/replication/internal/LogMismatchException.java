@@ -27,7 +27,7 @@ public final class LogMismatchException extends IOException {
     static LogMismatchException diverged(String detail) {
         return new LogMismatchException(
                 "this slave's log has diverged from the master's: " + detail + ". " + KEEP
-                        + " If the master has lost data, promote this slave; otherwise start a slave with another, empty directory");
+                        + " If the master has lost data, make this slave the master; otherwise start a slave with another, empty directory");
     }
 
     static LogMismatchException unrelated() {
@@ -45,7 +45,7 @@ public final class LogMismatchException extends IOException {
             throw new LogMismatchException(
                     "this slave is behind the master's retention: its log ends at offset " + end
                             + ", the master's starts at " + masterStart + ". " + KEEP
-                            + " It copies the master's log by itself once its own messages have expired. If the master has lost data, promote this slave",
+                            + " It copies the master's log by itself once its own messages have expired. If the master has lost data, make this slave the master",
                     true);
         }
     }

@@ -142,7 +142,7 @@ public final class Tier implements MasterService, AutoCloseable {
                     store.localTier().resumeQueue(queue, reader.endOffset(queue));
                 } catch (IOException failure) {
                     throw new IOException(
-                            "the consume queue " + queue + " is lost, and its end cannot be read from the second tier: "
+                            "the consume queue " + queue + " is lost, and its end cannot be read from tiered storage: "
                                     + failure.getMessage() + "; repair the tier, and start the broker again",
                             failure);
                 }
@@ -160,7 +160,7 @@ public final class Tier implements MasterService, AutoCloseable {
         boolean lostLog = catalog.uploadedTo() > store.logEnd();
         if (lostLog) {
             LOG.error(
-                    "commit log ends before what was uploaded from it, so the second tier is detached."
+                    "commit log ends before what was uploaded from it, so tiered storage is detached."
                             + " Run pharos restore to get its messages back logEnd=[{}] uploadedTo=[{}]",
                     store.logEnd(),
                     catalog.uploadedTo());
@@ -208,14 +208,14 @@ public final class Tier implements MasterService, AutoCloseable {
                     && current.obsolete.equals(state.catalog().identity())) {
                 int packs = state.catalog().packs().size();
                 current.log.commit(new CatalogChange.Detach());
-                LOG.warn("second tier detached, its objects stay and are no longer read packs=[{}]", packs);
+                LOG.warn("tiered storage detached, its objects stay and are no longer read packs=[{}]", packs);
             }
             tidy(current == null);
             if (current == null && context != null && (now || store.refusal().isPresent())) {
                 uploadedByMaster.check(context, now, () -> reader.setCatalogLags(true));
             }
         } catch (IOException failure) {
-            LOG.debug("maintenance of the second tier failed, retrying", failure);
+            LOG.debug("maintenance of tiered storage failed, retrying", failure);
             return false;
         }
         return current != null && current.work != null && current.work.step(now);
@@ -269,7 +269,7 @@ public final class Tier implements MasterService, AutoCloseable {
     private String problem() {
         Term current = term;
         if (context == null && reader.isInUse()) {
-            return "the group uses a second tier, and this broker has no tieredStoreUrl; set it as on the other replicas,"
+            return "the group uses tiered storage, and this broker has no tieredStoreUrl; set it as on the other replicas,"
                     + " or set it to off on the master to give up the tier's messages";
         }
         return current == null || current.work == null ? "" : current.work.problem();
@@ -295,7 +295,7 @@ public final class Tier implements MasterService, AutoCloseable {
     /** Compares the object store with the catalog. With {@code deep}, it reads every object and checks all checksums. */
     public TierVerification verify(boolean deep) throws IOException {
         if (context == null) {
-            throw new IOException("this broker has no second tier; set tieredStoreUrl");
+            throw new IOException("this broker has no tiered storage; set tieredStoreUrl");
         }
         return TierVerification.of(context.objects(), state::catalog, deep);
     }

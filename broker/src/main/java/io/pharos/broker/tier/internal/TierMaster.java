@@ -49,7 +49,7 @@ final class TierMaster {
                 boolean hasMore = work.run();
                 if (!problem.isEmpty()) {
                     LOG.info(
-                            "second tier works again url=[{}]",
+                            "tiered storage works again url=[{}]",
                             context.objects().url());
                 }
                 problem = "";
@@ -73,7 +73,7 @@ final class TierMaster {
                     failure.getClass() == IOException.class ? String.valueOf(failure.getMessage()) : failure.toString();
             if (problem.isEmpty()) {
                 LOG.error(
-                        "second tier failed, retrying url=[{}] reason=[{}]",
+                        "tiered storage failed, retrying url=[{}] reason=[{}]",
                         context.objects().url(),
                         reason,
                         failure instanceof IOException ? null : failure);

@@ -183,7 +183,7 @@ final class Uploader {
         MessageStore store = context.store();
         if (previous > 0 && previous < local.start()) {
             LOG.warn(
-                    "log was deleted before its upload, and the second tier lacks it from=[{}] to=[{}]",
+                    "log was deleted before its upload, and tiered storage lacks it from=[{}] to=[{}]",
                     previous,
                     local.start());
         }

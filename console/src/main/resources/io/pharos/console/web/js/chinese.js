@@ -83,7 +83,7 @@ export const chinese = {
     "Lite topics": "轻量主题",
     "Lite topics with the most unconsumed messages": "未消费消息最多的轻量主题",
     "Local disk": "本地磁盘",
-    "Messages only in the tier": "仅存于二级存储的消息",
+    "Messages only in tiered storage": "仅存于分级存储的消息",
     "Messages removed for all groups: {0}. Settings and rights stay.":
         "将为所有消费者组删除 {0} 条消息。设置和权限保持不变。",
     "Messages that no group reads": "没有消费者组读取的消息",
@@ -119,12 +119,12 @@ export const chinese = {
     "Search quotas": "搜索配额",
     "Search users": "搜索用户",
     "Search users and resources": "搜索用户和资源",
-    "Second tier": "二级存储",
+    "Tiered storage": "分级存储",
     Secret: "密钥",
     "Secret set": "密钥已设置",
     "Set quota": "设置配额",
-    "Sizes are before the second tier's compression. Local sizes are estimates.":
-        "大小按第二层存储压缩前计算，本地大小为估算值。",
+    "Sizes in tiered storage are before its compression. Local sizes are estimates.":
+        "分级存储中的大小按压缩前计算，本地大小为估算值。",
     Skip: "跳过",
     "Skip message": "跳过消息",
     "Skipped the message": "已跳过该消息",
@@ -146,7 +146,7 @@ export const chinese = {
         "{0} 的规则将被移除，之后由范围更大的规则（如果有）决定。",
     "The previous secret is valid until {0}.": "旧密钥在 {0} 之前有效。",
     "The previous secret stays valid for this long. 0 ends it at once.": "旧密钥在此期间内仍然有效。填 0 则立即失效。",
-    "The second tier has a problem": "二级存储出现问题",
+    "Tiered storage has a problem": "分级存储出现问题",
     "The user * is the default for each user.": "用户 * 表示每个用户的默认配额。",
     "The user's secret and rights are deleted.": "该用户的密钥和权限将被删除。",
     "Replace a conflicting entry": "替换冲突的已有规则",

@@ -12,7 +12,7 @@ public final class UnsearchedTier {
     /** The cause and the remedy. */
     public static String describe(long toMillis) {
         return "the search is incomplete: messages stored up to " + Instant.ofEpochMilli(toMillis)
-                + " were not all searched; search with a time range that ends there, and check a second tier with"
+                + " were not all searched; search with a time range that ends there, and check tiered storage with"
                 + " pharos storage status";
     }
 }

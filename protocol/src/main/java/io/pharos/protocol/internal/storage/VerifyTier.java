@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * VERIFY_TIER (31181): compares a replica's catalog with the second tier, and changes nothing.
+ * VERIFY_TIER (31181): compares a replica's catalog with tiered storage, and changes nothing.
  *
  * @param deep whether every block is read and checked, and not only each object's size
  */

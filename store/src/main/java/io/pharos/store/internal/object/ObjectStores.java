@@ -98,7 +98,7 @@ public final class ObjectStores {
     private static S3Backend s3Backend() throws IOException {
         return ServiceLoader.load(S3Backend.class, S3Backend.class.getClassLoader())
                 .findFirst()
-                .orElseThrow(() -> new IOException("the second tier cannot be opened: an s3:// URL needs the S3 module,"
+                .orElseThrow(() -> new IOException("tiered storage cannot be opened: an s3:// URL needs the S3 module,"
                         + " which is not on the class path; add the dependency io.pharos:pharos-s3"));
     }
 

@@ -88,7 +88,7 @@ public final class TierReader {
     public void requireCovers(long logStart) throws IOException {
         long uploadedTo = catalog.get().uploadedTo();
         if ((uploadedTo > 0 || catalogLags) && uploadedTo < logStart) {
-            throw new IOException("this replica's catalog of the second tier ends at offset " + uploadedTo
+            throw new IOException("this replica's catalog of tiered storage ends at offset " + uploadedTo
                     + ", before its commit log starts at " + logStart + "; retry, or read from the master");
         }
     }
@@ -373,7 +373,7 @@ public final class TierReader {
         try {
             if (packs == null) {
                 throw new IOException(
-                        "the messages are in the second tier, and this broker has no tieredStoreUrl; set it as on the other replicas");
+                        "the messages are in tiered storage, and this broker has no tieredStoreUrl; set it as on the other replicas");
             }
             return reading.from(packs);
         } catch (IOException failure) {

@@ -253,7 +253,7 @@ public final class MirrorFeature implements MirrorHost {
             try {
                 tier.claimNextGeneration();
             } catch (StoreRefused refused) {
-                LOG.warn("second tier not claimed, the next master repeats it reason=[{}]", refused.getMessage());
+                LOG.warn("tiered storage not claimed, the next master repeats it reason=[{}]", refused.getMessage());
                 return;
             }
         }

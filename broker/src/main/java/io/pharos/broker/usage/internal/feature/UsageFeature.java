@@ -103,7 +103,7 @@ public final class UsageFeature implements Feature {
                     .flatMap(List::stream)
                     .toList();
             LOG.info(
-                    "second tier verified deep=[{}] missing=[{}] corrupt=[{}] strays=[{}] examples=[{}]",
+                    "tiered storage verified deep=[{}] missing=[{}] corrupt=[{}] strays=[{}] examples=[{}]",
                     deep,
                     found.missing().size(),
                     found.corrupt().size(),
@@ -118,8 +118,8 @@ public final class UsageFeature implements Feature {
                             examples)
                     .encode());
         } catch (IOException failure) {
-            LOG.warn("second tier not verified reason=[{}]", failure.getMessage());
-            return Reply.failed(ResponseCode.SYSTEM_ERROR, "second tier not verified: " + failure.getMessage());
+            LOG.warn("tiered storage not verified reason=[{}]", failure.getMessage());
+            return Reply.failed(ResponseCode.SYSTEM_ERROR, "tiered storage not verified: " + failure.getMessage());
         } finally {
             isVerifying.set(false);
         }
@@ -145,11 +145,11 @@ public final class UsageFeature implements Feature {
         gauge(
                 metrics,
                 "pharos_tier_healthy",
-                "0 while the second tier reports a problem.",
+                "0 while tiered storage reports a problem.",
                 status -> status.problem().isEmpty() ? 1 : 0);
-        gauge(metrics, "pharos_tier_stored_bytes", "Size of the packs in the second tier.", status ->
+        gauge(metrics, "pharos_tier_stored_bytes", "Size of the packs in tiered storage.", status ->
                 (double) status.storedBytes());
-        gauge(metrics, "pharos_tier_objects", "Packs in the second tier.", status -> (double) status.packs());
+        gauge(metrics, "pharos_tier_objects", "Packs in tiered storage.", status -> (double) status.packs());
         gauge(metrics, "pharos_tier_pending_deletes", "Objects that wait for their deletion.", status ->
                 (double) status.pendingDeletes());
         gauge(metrics, "pharos_tier_upload_lag_bytes", "Bytes of the commit log that are not uploaded.", status ->
@@ -174,7 +174,7 @@ public final class UsageFeature implements Feature {
         counter(
                 metrics,
                 "pharos_tier_read_failures_total",
-                "Failed reads from the second tier.",
+                "Failed reads from tiered storage.",
                 TierStatus::readFailures);
     }
 
@@ -195,7 +195,7 @@ public final class UsageFeature implements Feature {
         TierStatus status = tier.status();
         if (status.tierOnlyLogBytes() > 0) {
             LOG.warn(
-                    "older messages exist only in the second tier, and Apache RocketMQ cannot read them from this store url=[{}] logBytes=[{}]",
+                    "older messages exist only in tiered storage, and Apache RocketMQ cannot read them from this store url=[{}] logBytes=[{}]",
                     status.url(),
                     status.tierOnlyLogBytes());
         }

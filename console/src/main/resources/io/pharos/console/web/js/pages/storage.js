@@ -28,11 +28,11 @@ function backup({ backup: isOn, backupMillis }) {
 const tierFigures = (tier) =>
     tier
         ? [
-              [t("Second tier"), bytes(tier.storedBytes)],
+              [t("Tiered storage"), bytes(tier.storedBytes)],
               [t("Upload lag"), duration(tier.lagMillis)],
               [t("Last backup"), backup(tier)],
           ]
-        : [[t("Second tier"), t("Off")]];
+        : [[t("Tiered storage"), t("Off")]];
 
 /** @param {Api.TopicStorage} topic */
 function topicType({ batched, localBytes, unpackedBytes }) {
@@ -55,9 +55,9 @@ const topicTable = ({ topics, tier }) =>
         { title: t("Type"), cell: topicType },
         { title: t("Messages"), class: "number", cell: ({ messages }) => number(messages) },
         { title: t("Local disk"), class: "number", cell: ({ localBytes }) => bytes(localBytes) },
-        { title: t("Second tier"), class: "number", cell: ({ tierBytes }) => (tier ? bytes(tierBytes) : none()) },
+        { title: t("Tiered storage"), class: "number", cell: ({ tierBytes }) => (tier ? bytes(tierBytes) : none()) },
         {
-            title: t("Messages only in the tier"),
+            title: t("Messages only in tiered storage"),
             class: "number",
             cell: ({ tierOnlyMessages }) => (tier ? number(tierOnlyMessages) : none()),
         },
@@ -69,7 +69,7 @@ const brokerSection = ({ broker, storage }) =>
         "section.stack",
         { key: broker },
         el("h2", el("a", { href: path`/brokers/${broker}` }, broker)),
-        !!storage.tier?.problem && banner("bad", t("The second tier has a problem"), storage.tier.problem),
+        !!storage.tier?.problem && banner("bad", t("Tiered storage has a problem"), storage.tier.problem),
         stats([
             [t("Retention"), retention(storage.retentionHours)],
             [t("Local disk"), bytes(storage.localBytes)],
@@ -85,7 +85,7 @@ export function StoragePage() {
     return page(
         {
             title: t("Storage"),
-            subtitle: t("Sizes are before the second tier's compression. Local sizes are estimates."),
+            subtitle: t("Sizes in tiered storage are before its compression. Local sizes are estimates."),
         },
         loaded(resource, ({ brokers }) => brokers.map(brokerSection)),
     );
