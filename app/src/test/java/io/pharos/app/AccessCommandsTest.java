@@ -402,7 +402,8 @@ class AccessCommandsTest {
     @Test
     void importOfAPlainFileCanBeRepeatedAndChangesNoUser() throws Exception {
         secure("a");
-        String example = blocks("users.md", "### ACL 1.0 files").get(0);
+        String example =
+                blocks("../reference/access-control.md", "### ACL 1.0 files").get(0);
         Path file = privateFile("plain_acl.yml", example + "\nglobalWhiteRemoteAddresses: [192.168.0.*]\n");
         TestCluster.Result preview = cluster.expect(0, "acl import --dry-run " + file + as("admin"));
         assertThat(preview.out())

@@ -16,7 +16,7 @@ class MetadataTest {
         JsonNode properties = new ObjectMapper()
                 .readTree(new File("target/classes/META-INF/spring-configuration-metadata.json"))
                 .get("properties");
-        String manual = Files.readString(Path.of("../docs/applications/spring-boot.md"));
+        String manual = Files.readString(Path.of("../docs/reference/spring-boot.md"));
 
         assertThat(properties).hasSizeGreaterThan(25).allSatisfy(property -> {
             String name = property.get("name").asText();
