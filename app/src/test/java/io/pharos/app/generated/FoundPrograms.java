@@ -16,6 +16,7 @@ import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.ProducerSteps.SendTimed;
 import io.pharos.app.generated.step.ProducerSteps.SendWithKey;
 import io.pharos.app.generated.step.PullSteps.Pull;
+import io.pharos.app.generated.step.RepairSteps.Purge;
 import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
 import io.pharos.app.generated.step.RetentionSteps.SetRetention;
 import io.pharos.app.generated.step.Step;
@@ -56,6 +57,13 @@ final class FoundPrograms {
                     new SetDedupWindow(TOPIC, 3),
                     new SendWithKey(QUEUE, "k"),
                     new SetDedupWindow(TOPIC, 10),
+                    new SendWithKey(QUEUE, "k")),
+            single(
+                    "a purge frees the idempotency keys of its messages",
+                    new SetDedupWindow(TOPIC, 10),
+                    new SendWithKey(QUEUE, "k"),
+                    new Purge(TOPIC, false),
+                    new SendWithKey(QUEUE, "k"),
                     new SendWithKey(QUEUE, "k")),
             single(
                     "a reset does not hide that a topic is new",

@@ -168,7 +168,8 @@ public final class Model {
     public void sent(Send send, Send.Receipt receipt) {
         sends.add(0, send);
         Queue queue = queue(send.queue());
-        if (!topic(send.queue().topic()).admit(send, receipt, now())) {
+        if (!topic(send.queue().topic())
+                .admit(send, receipt, now(), ref -> queue(ref).first())) {
             return;
         }
         if (send.timing() == Send.Timing.NOW) {

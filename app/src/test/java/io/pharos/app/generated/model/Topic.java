@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /** A topic with its queues on each broker group. One that is deleted and created again is another object. */
 public final class Topic {
@@ -116,7 +117,7 @@ public final class Topic {
     }
 
     /** Checks the response to a send, and returns whether the send counts, which a duplicate does not. */
-    boolean admit(Send send, Send.Receipt receipt, long now) {
-        return windows.get(send.queue().broker()).admit(send.id(), receipt, settings.dedupMinutes(), now);
+    boolean admit(Send send, Send.Receipt receipt, long now, ToLongFunction<QueueRef> firstOffsets) {
+        return windows.get(send.queue().broker()).admit(send, receipt, settings.dedupMinutes(), now, firstOffsets);
     }
 }

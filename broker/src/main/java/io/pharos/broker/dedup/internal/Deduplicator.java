@@ -20,6 +20,7 @@ import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import io.pharos.store.internal.batch.SentBatch;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -305,12 +306,25 @@ public final class Deduplicator implements MasterService {
         return verdict;
     }
 
-    /** A rollback frees an idempotency key for a new message, but not for a repeat of the half message itself. */
+    /**
+     * A rollback frees an idempotency key for a new message, but not for a repeat of the half message itself. So does a purge
+     * or expiry, because the first receipt would then acknowledge a message that no consumer can get.
+     */
     private boolean isFreeAgain(DedupId id, Message message, MessageRecord first) {
-        return id.isIdempotencyKey()
-                && isHalf(first)
-                && !haveOneUniqueKey(message, first)
-                && context.isRolledBack.test(first);
+        if (!id.isIdempotencyKey()) {
+            return false;
+        }
+        return isHalf(first)
+                ? !haveOneUniqueKey(message, first) && context.isRolledBack.test(first)
+                : first.topic().equals(message.topic()) && hasExpired(first);
+    }
+
+    private boolean hasExpired(MessageRecord record) {
+        try {
+            return record.queueOffset() < store.minOffset(record.topic(), record.queueId());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     private static boolean isHalf(MessageRecord record) {
@@ -348,7 +362,7 @@ public final class Deduplicator implements MasterService {
                     && wanted.contains(id)
                     && window > 0
                     && context.clock.wallMillis() < record.storeMillis() + window) {
-                // A later message has taken over the id after a rollback, or while the window was shorter.
+                // A later message has taken over the id after a rollback or a purge, or while the window was shorter.
                 stored.put(id, record);
             }
         }
