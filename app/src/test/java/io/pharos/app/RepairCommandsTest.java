@@ -37,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of docs/operations/repairs.md, and the views of lag, with real consumers. */
 @Tag(Tags.INTEGRATION)
@@ -54,7 +56,8 @@ class RepairCommandsTest {
     static void start(@TempDir Path directory) throws Exception {
         cluster = new TestCluster(directory, 1);
         metricsPort = TestPorts.reserve();
-        a = cluster.startBroker("a", "metricsPort=" + metricsPort, "messageDelayLevel=1s 1s 1s");
+        a = cluster.startBroker(
+                "a", "metricsPort=" + metricsPort, "messageDelayLevel=1s 1s 1s", "enablePropertyFilter=true");
         b = cluster.startBroker("b");
         client = PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect();
     }
@@ -178,6 +181,31 @@ class RepairCommandsTest {
         }
         assertThat(cluster.ok("dlq list ledger")).contains("poison");
         assertThat(cluster.fails("group skip ledger -t payments --queue 0 -y")).contains("has consumed all messages");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tags", "sql"})
+    void skipTakesTheBlockingMessageAndNoneThatTheGroupFiltersOut(String name) {
+        cluster.ok("topic create " + name + " -q 1 -b a");
+        for (String body : List.of("foreign", "foreign", "poison", "next")) {
+            TestCluster.send(a, name, body, "UNIQ_KEY=" + body, "TAGS=" + (body.equals("foreign") ? "B" : "A"));
+        }
+        commit(a, name, name, 0);
+        // As Apache RocketMQ's orderly consumer, it has committed only what its listener has finished.
+        ConsumerBuilder filtering = name.equals("sql")
+                ? client.consumer(name).subscribeWhere(name, "TAGS = 'A'")
+                : client.consumer(name).subscribe(name, "A");
+        try (PollConsumer consumer = filtering.startPolling()) {
+            await().until(() -> a.members(name).isPresent());
+            String skip = "group skip " + name + " -t " + name + " --queue 0 -y";
+            assertThat(a.offsets().get(name, name, 0)).isZero();
+            assertThat(cluster.fails(skip + " --offset 0")).contains("waits for offset 2");
+
+            assertThat(cluster.ok(skip)).contains("offset 2 skipped and kept as dead letter poison");
+
+            assertThat(a.offsets().get(name, name, 0)).isEqualTo(3);
+        }
+        assertThat(cluster.ok("dlq list " + name)).contains("poison").doesNotContain("foreign");
     }
 
     @Test

@@ -253,7 +253,14 @@ final class BrokerFeatures {
                 context.logLimiter());
         features.add(new RetriesFeature(sources, storage.scheduler(), consumers.queues));
         features.add(new RepairFeature(
-                store, offsets, state.groups, state.purger, consumers.clients, consumers.progress, pops));
+                consumers.queues,
+                consumers.pull.filters(),
+                offsets,
+                state.groups,
+                state.purger,
+                consumers.clients,
+                consumers.progress,
+                pops));
     }
 
     private void addOperations(State state, Consumers consumers, FrontEndFeature frontEnds, Promotion promotion)

@@ -1,11 +1,17 @@
 package io.pharos.broker.handler.internal.feature;
 
 import io.pharos.broker.client.ConsumerGroup;
+import io.pharos.broker.client.Member;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.pop.internal.PopStatus;
 import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.queue.internal.QueueRead;
+import io.pharos.broker.queue.internal.QueueSource;
+import io.pharos.broker.queue.internal.ReadResult;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -15,31 +21,42 @@ import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
-import io.pharos.store.Found;
-import io.pharos.store.MessageStore;
 import io.pharos.store.TagFilter;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** Moves a group past the message that blocks it, and keeps that message as a dead letter. Thread-safe; blocks. */
 record MessageSkips(
-        MessageStore store, Offsets offsets, ClientsFeature clients, ProgressFeature progress, PopFeature pops) {
+        QueueSource queues,
+        SqlFilters filters,
+        Offsets offsets,
+        ClientsFeature clients,
+        ProgressFeature progress,
+        PopFeature pops) {
     /** The consumer is known to be blocked, so it is not worth waiting long for its next pull. */
     private static final Duration NOTIFY_AFTER = Duration.ofSeconds(1);
 
-    SkipMessage.Skipped skip(SkipMessage request, String host) throws IOException {
+    SkipMessage.Skipped skip(SkipMessage request, String host) {
         GroupQueue queue = new GroupQueue(request.group(), request.topic(), request.queueId());
         GetGroupLag.Queue position = positionOf(queue);
-        long offset = request.offset() == SkipMessage.OLDEST ? position.first() : request.offset();
-        boolean isPopped = isPopped(queue, offset);
         if (position.unconsumed() == 0) {
             throw refusal(queue, "has consumed all messages");
         }
-        if (!isPopped && offset != position.first()) {
-            throw refusal(queue, "waits for offset " + position.first() + ", not for " + offset);
+        long named = request.offset() == SkipMessage.OLDEST ? position.first() : request.offset();
+        MessageRecord record = isPopped(queue, named) ? popped(queue, named) : firstSubscribed(queue, position);
+        long offset = record.queueOffset();
+        if (request.offset() != SkipMessage.OLDEST && offset != request.offset()) {
+            throw refusal(queue, "waits for offset " + offset + ", not for " + request.offset());
         }
-        MessageRecord record = read(queue, offset);
+        boolean isPopped = isPopped(queue, offset);
         if (!request.dryRun()) {
             // The dead letter comes first, so that a crash can repeat the message but not lose it.
             RepairFeature.await(pops.deadLetter(queue.group(), record.physicalOffset(), host));
@@ -50,7 +67,7 @@ record MessageSkips(
                 offset,
                 key == null || key.isBlank() ? MessageId.text(record.storeHost(), record.physicalOffset()) : key,
                 record.storeMillis(),
-                isPopped ? 0 : Math.max(0, position.inFlight() - 1));
+                isPopped ? 0 : Math.max(0, position.first() + position.inFlight() - offset - 1));
     }
 
     private GetGroupLag.Queue positionOf(GroupQueue queue) {
@@ -85,21 +102,77 @@ record MessageSkips(
         return status != null && status.visibleAt() >= 0 && !isPulled;
     }
 
-    private MessageRecord read(GroupQueue queue, long offset) throws IOException {
-        Found found = store.read(queue.topic(), queue.queueId(), offset, 1, 1, TagFilter.ALL);
-        try {
-            return found.buffers().stream()
-                    .flatMap(buffer -> Records.of(buffer).stream())
-                    .filter(record -> record.queueOffset() == offset)
-                    .map(MessageRecord::copy)
-                    .findFirst()
-                    .orElseThrow(() -> refusal(
-                            queue,
-                            "waits for offset " + offset
-                                    + ", which cannot be read; run 'pharos group reset' with --queue and --offset"));
-        } finally {
-            found.release();
+    private MessageRecord popped(GroupQueue queue, long offset) {
+        return read(queue, offset, offset + 1, () -> TagFilter.ALL).orElseThrow(() -> unreadable(queue, offset));
+    }
+
+    /** A blocked consumer has not committed the messages that its filter left out, so its offset can be that of one of them. */
+    private MessageRecord firstSubscribed(GroupQueue queue, GetGroupLag.Queue position) {
+        return filtersOf(queue).stream()
+                .flatMap(filter -> read(queue, position.first(), position.max(), filter).stream())
+                .min(Comparator.comparingLong(MessageRecord::queueOffset))
+                .orElseThrow(() -> refusal(queue, "has consumed all messages that it subscribes to"));
+    }
+
+    /** The different filters of the online members. Where they are unknown, every message counts. */
+    private List<Supplier<TagFilter>> filtersOf(GroupQueue queue) {
+        ConsumerGroup online = clients.registry().group(queue.group());
+        Map<String, Supplier<TagFilter>> byExpression = new HashMap<>();
+        for (Member member : online == null ? List.<Member>of() : online.members()) {
+            Subscription subscription = member.subscriptions().get(queue.topic());
+            if (subscription != null) {
+                byExpression.put(
+                        subscription.expression(),
+                        () -> subscription.isByTags()
+                                ? member.subscribed(queue.topic()).tags()
+                                : filters.forRead(queue.topic(), topic -> subscription.expression()));
+            } else if (!member.complete()) {
+                return List.of(() -> TagFilter.ALL);
+            }
         }
+        return byExpression.isEmpty() ? List.of(() -> TagFilter.ALL) : List.copyOf(byExpression.values());
+    }
+
+    /** The first message from an offset to before another that a consumer with a filter receives. Each read needs a new filter. */
+    private Optional<MessageRecord> read(GroupQueue queue, long from, long to, Supplier<TagFilter> filter) {
+        for (long offset = from; offset < to; ) {
+            QueueRead read = new QueueRead(queue.topic(), queue.queueId(), offset, 1, 1, filter.get());
+            ReadResult found = join(queues.read(read, Runnable::run));
+            try {
+                long start = offset;
+                Optional<MessageRecord> first = found.buffers().stream()
+                        .flatMap(buffer -> Records.of(buffer).stream())
+                        .filter(record -> record.queueOffset() >= start)
+                        .findFirst();
+                if (first.isPresent()) {
+                    return first.filter(record -> record.queueOffset() < to).map(MessageRecord::copy);
+                }
+                if (found.next() <= offset) {
+                    throw unreadable(queue, offset);
+                }
+                offset = found.next();
+            } finally {
+                found.release();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static ReadResult join(CompletableFuture<ReadResult> read) {
+        try {
+            return read.join();
+        } catch (CompletionException failure) {
+            throw failure.getCause() instanceof RequestFailed refusal
+                    ? refusal
+                    : new RequestFailed(ResponseCode.SYSTEM_ERROR, "nothing skipped: " + failure.getCause());
+        }
+    }
+
+    private static RequestFailed unreadable(GroupQueue queue, long offset) {
+        return refusal(
+                queue,
+                "waits for offset " + offset
+                        + ", which cannot be read; run 'pharos group reset' with --queue and --offset");
     }
 
     private void movePast(GroupQueue queue, long offset, boolean isPopped) {

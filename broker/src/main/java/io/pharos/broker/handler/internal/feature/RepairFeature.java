@@ -6,10 +6,12 @@ import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.queue.internal.QueueSource;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.retention.internal.Purger;
 import io.pharos.protocol.broker.LiteGroup;
@@ -25,7 +27,6 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
-import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,8 @@ import java.util.stream.IntStream;
 
 /** The requests by which operators purge a topic, skip a blocking message, and make a group forget a topic. */
 public record RepairFeature(
-        MessageStore store,
+        QueueSource queues,
+        SqlFilters filters,
         Offsets offsets,
         Groups groups,
         Purger purger,
@@ -93,14 +95,9 @@ public record RepairFeature(
     }
 
     private Reply skip(SkipMessage request, Exchange exchange) {
-        SkipMessage.Skipped skipped;
-        try {
-            pops.service().publishOffsets();
-            skipped = new MessageSkips(store, offsets, clients, progress, pops)
-                    .skip(request, exchange.connection().host());
-        } catch (IOException failure) {
-            throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "nothing skipped: " + failure.getMessage());
-        }
+        pops.service().publishOffsets();
+        SkipMessage.Skipped skipped = new MessageSkips(queues, filters, offsets, clients, progress, pops)
+                .skip(request, exchange.connection().host());
         if (!request.dryRun()) {
             Audit.changed(
                     "message skipped",
