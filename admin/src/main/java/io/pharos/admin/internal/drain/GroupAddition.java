@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.drain;
 
+import io.pharos.admin.internal.access.AccessSettings;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.ResourceNames;
@@ -43,6 +44,7 @@ public record GroupAddition(
             throw AdminException.rejected(
                     "cluster " + target.ref().cluster() + " has no other broker group, so there is nothing to copy");
         }
+        requireProtection(target, others);
         // A drained group lacks newer topics, and so does another group that waits to be added.
         List<Map<String, TopicConfig>> members = others.stream()
                 .filter(broker -> roster.isMember(broker.name()) || others.size() == 1)
@@ -64,6 +66,19 @@ public record GroupAddition(
             }
         }));
         return new GroupAddition(target, others, topics, List.copyOf(ordered), List.copyOf(partial));
+    }
+
+    /** Security settings are in each broker's own file, so they cannot be copied. */
+    private static void requireProtection(BrokerClient target, List<BrokerClient> others) {
+        AccessSettings own = new AccessSettings(target.config());
+        List<List<String>> laxer = others.stream()
+                .map(other -> own.laxerThan(new AccessSettings(other.config())))
+                .toList();
+        if (laxer.stream().noneMatch(List::isEmpty)) {
+            throw AdminException.rejected(
+                    target.name() + " would admit callers that the other broker groups deny, because it has "
+                            + String.join(", ", laxer.get(0)) + "; give it their security settings, and restart it");
+        }
     }
 
     private static boolean hasOpenUserTopic(BrokerClient broker, Map<String, TopicConfig> topics) {

@@ -122,7 +122,7 @@ public final class MetadataCopy {
         Map<String, TopicConfig> closed = new TreeMap<>(topics);
         closed.replaceAll((name, topic) -> topic.withPermission(TopicExtension.CLOSED));
         topics.keySet().retainAll(new HashSet<>(createAll(closed, target::putTopics, target::putTopic)));
-        TopicExtension.prepare(target, target.topics(), groupTables, subscriptions());
+        prepareGroups(groupTables);
         // Quotas come before the topics open, but after they exist: the default quota could forbid this copy to create
         // them.
         List<String> quotas = copyQuotas(false);
@@ -137,6 +137,11 @@ public final class MetadataCopy {
                         differingUsers,
                         withoutRetention),
                 failures);
+    }
+
+    private void prepareGroups(List<GroupTable> groupTables) {
+        TopicExtension.prepare(target, target.topics(), groupTables, subscriptions());
+        TopicExtension.addModes(target, TopicExtension.requestModes(sources));
     }
 
     private void requireEqualUsers(List<String> differing) {

@@ -5,10 +5,14 @@ import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
+import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.Collection;
@@ -20,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
 /**
- * Extends topics to another broker group. A topic stays closed there until its consumer groups have their settings, read bans and
+ * Extends topics to another broker group. A topic stays closed there until its consumer groups have their settings, request modes, read bans and
  * offsets. Without an offset, a group that starts at the end would skip what arrives before it does. Every step can be repeated.
  */
 public final class TopicExtension {
@@ -52,18 +56,55 @@ public final class TopicExtension {
                         .filter(group -> !ResourceNames.isSystemGroup(group))
                         .forEach(group -> subscriptions.add(new GroupTopic(group, topic.name()))));
         List<GroupTable> tables = sources.stream().map(BrokerClient::groupTable).toList();
-        if (!subscriptions.isEmpty() || tables.stream().anyMatch(table -> bansAnyFrom(table, topic.name()))) {
+        List<SetRequestMode> modes = requestModes(sources).stream()
+                .filter(mode -> mode.topic().equals(topic.name()))
+                .toList();
+        if (!subscriptions.isEmpty()
+                || !modes.isEmpty()
+                || tables.stream().anyMatch(table -> bansAnyFrom(table, topic.name()))) {
             Map<String, GroupConfig> groups = new TreeMap<>();
             tables.forEach(table -> table.groups().forEach(groups::putIfAbsent));
             groups.keySet()
                     .removeIf(group -> !subscriptions.contains(new GroupTopic(group, topic.name()))
+                            && modes.stream().noneMatch(mode -> mode.group().equals(group))
                             && tables.stream().noneMatch(table -> bans(table, group, topic.name())));
             groups.keySet().removeAll(target.groups().keySet());
             groups.values().forEach(target::putGroup);
             put.accept(CLOSED);
             prepare(target, target.topics(Set.of(topic.name())), tables, subscriptions);
+            addModes(target, modes);
         }
         put.accept(topic.permission());
+    }
+
+    /** Whether groups pull or pop, as these brokers have it. None from a broker that cannot list that, or not to this caller. */
+    public static List<SetRequestMode> requestModes(Collection<BrokerClient> brokers) {
+        return brokers.stream()
+                .map(broker -> broker.call(
+                        new GetAllRequestModes(), ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ResponseCode.NO_PERMISSION))
+                .filter(response -> response.code() == ResponseCode.SUCCESS
+                        && response.body().hasRemaining())
+                .flatMap(response ->
+                        AdminClient.decode("request modes", response.body(), GetAllRequestModes::decodeTable).stream())
+                .toList();
+    }
+
+    /** Sets the modes that the target lacks. A consumer asks any one broker for its mode, so it would otherwise alternate. */
+    public static void addModes(BrokerClient target, List<SetRequestMode> modes) {
+        if (modes.isEmpty()) {
+            return;
+        }
+        Set<GroupTopic> known = new HashSet<>();
+        requestModes(List.of(target)).forEach(mode -> known.add(new GroupTopic(mode.group(), mode.topic())));
+        for (SetRequestMode mode : modes) {
+            if (known.add(new GroupTopic(mode.group(), mode.topic()))) {
+                target.call(
+                        mode,
+                        ResponseCode.TOPIC_NOT_EXIST,
+                        ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+            }
+        }
     }
 
     private static boolean bansAnyFrom(GroupTable table, String topic) {

@@ -67,6 +67,11 @@ public final class AddBrokerCommand extends DestructiveCommand {
             return output().outcomes(List.of(new Outcome(broker, true, "there is no other broker group to copy from")));
         }
         GroupAddition plan = GroupAddition.plan(target);
+        if (new Discovery(admin()).isWriteStopped(target)) {
+            output().notice("warning: " + broker
+                    + " is read-only or fenced, and gets no messages; after a drain, run 'pharos undrain " + broker
+                    + "'");
+        }
         if (!plan.partialTopics().isEmpty()) {
             output().notice("left out, because only some broker groups have them: "
                     + CopyMetadataCommand.names(plan.partialTopics())
@@ -93,7 +98,7 @@ public final class AddBrokerCommand extends DestructiveCommand {
                     broker + " has missed a deletion or a change of rights since it was drained or"
                             + " removed; start it with an empty directory, or accept its old data with --keep-data");
         }
-        confirm("admit " + broker + ", whose deleted topics and revoked rights then take effect again");
+        confirm("admit " + broker + ", whose deleted topics, purged messages and revoked rights then return");
         roster.set(broker, State.MEMBER);
         long start = admin().clock().monotonicNanos();
         while (!Roster.read(admin()).registered().contains(broker)) {
