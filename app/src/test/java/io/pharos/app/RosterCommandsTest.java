@@ -11,7 +11,10 @@ import io.pharos.client.consumer.PushConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
+import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GroupForbidden;
+import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.protocol.internal.roster.RosterEntry.State;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
@@ -97,7 +100,7 @@ class RosterCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topic delete orders -y", "user update shop --disable"})
+    @ValueSource(strings = {"topic delete orders -y", "topic purge orders -y", "user update shop --disable"})
     void retiredGroupThatHasMissedAChangeReturnsOnlyEmptyOrOnRequest(String change) throws Exception {
         addSecond();
         cluster.ok("user create shop");
@@ -118,6 +121,41 @@ class RosterCommandsTest {
             cluster.ok("broker add b --keep-data -y");
         }
         await().until(() -> Roster.read(first.client()).isMember("b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removedGroupIsOutdatedByARevocationBeforeItsRemovalUnlessItHasReturnedSince(boolean returns) throws Exception {
+        addSecond();
+        cluster.ok("user create shop");
+        stopGroup("b");
+        assertThat(cluster.fails("user delete shop -y")).contains("b FAILED");
+        if (returns) {
+            cluster.startBroker("b", SERVERS);
+            cluster.ok("user delete shop -y");
+            stopGroup("b");
+        }
+
+        assertThat(cluster.expect(0, "broker remove b -y").err().contains("--keep-data"))
+                .isEqualTo(!returns);
+
+        assertThat(Roster.read(first.client()).groups().get("b").state())
+                .isEqualTo(returns ? State.RETIRED : State.OUTDATED);
+    }
+
+    @Test
+    void addRefusesAGroupWithLaxerSecurityAndWarnsOfAFence() throws Exception {
+        cluster.stopBroker("a");
+        cluster.startBroker("a", SERVERS, "clientAllow=127.0.0.1");
+        BrokerClient open = cluster.startBroker("b", SERVERS);
+
+        assertThat(cluster.fails("broker add b")).contains("b would admit callers", "clientAllow=");
+        assertThat(open.topics()).doesNotContainKey("orders");
+
+        cluster.stopBroker("b");
+        cluster.startBroker("b", SERVERS, "clientAllow=127.0.0.1");
+        cluster.ok("fence set b -y");
+        assertThat(cluster.expect(0, "broker add b").err()).contains("gets no messages", "pharos undrain b");
     }
 
     @Test
@@ -152,11 +190,14 @@ class RosterCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topic create orders", "topic create orders --broker b", "apply -f FILE"})
-    void everyWayToExtendATopicKeepsItsSettingsOffsetsAndBans(String command) throws Exception {
+    @ValueSource(strings = {"topic create orders", "topic create orders --broker b", "apply -f FILE", "broker add b"})
+    void everyWayToExtendATopicKeepsItsSettingsOffsetsModesAndBans(String command) throws Exception {
         Path file = Files.writeString(directory.resolve("cluster.yaml"), "topics:\n  orders:\n    queues: 1\n");
         cluster.ok("group create banned");
         first.call(new GroupForbidden("banned", "orders", false));
+        cluster.ok("group create workers");
+        SetRequestMode pop = new SetRequestMode("orders", "workers", true, 2);
+        first.call(pop);
         BrokerClient second = cluster.startBroker("b", SERVERS);
 
         cluster.ok(command.replace("FILE", file.toString()));
@@ -165,6 +206,8 @@ class RosterCommandsTest {
         assertThat(second.offsets().get("billing", "orders", 0)).isZero();
         assertThat(second.groups().get("billing").retryMaxTimes()).isEqualTo(3);
         assertThat(second.groupTable().forbidden()).containsOnlyKeys("banned");
+        assertThat(second.read(new GetAllRequestModes(), GetAllRequestModes::decodeTable))
+                .containsExactly(pop);
     }
 
     @Test

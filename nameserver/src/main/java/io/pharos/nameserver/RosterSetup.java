@@ -56,7 +56,10 @@ record RosterSetup(RosterStore store, Membership membership) {
                         .limit(MAX_SERIES)
                         .forEach(group -> values.call(1, group.cluster(), group.name())));
         RosterSetup setup = new RosterSetup(store, membership);
-        disk.every(SAVE_PERIOD, setup::save);
+        disk.every(SAVE_PERIOD, () -> {
+            membership.evictOutdated();
+            setup.save();
+        });
         return setup;
     }
 

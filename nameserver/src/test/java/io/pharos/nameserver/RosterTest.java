@@ -19,14 +19,17 @@ import io.pharos.protocol.internal.roster.RosterEntry.LostStore;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.DeleteTopic;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.UnregisterBroker;
+import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.testkit.ManualClock;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +38,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The tags are the codes of the requests that it tests. */
 @Tag("31006")
@@ -179,6 +184,46 @@ public class RosterTest {
     }
 
     @Test
+    void nameServerThatWasDownEvictsAnOutdatedGroupOnceItLearnsOfIt() throws Exception {
+        try (NameServerRig stale = new NameServerRig(directory)) {
+            stale.start();
+            assertThat(stale.call(withStore("1")).code()).isZero();
+
+            // As the first poll of its peer would.
+            stale.call(new ChangeBrokerRoster("a", State.OUTDATED, null));
+
+            await().atMost(TIMEOUT)
+                    .until(() -> ClusterInfo.decode(
+                                    stale.call(new GetBrokerClusterInfo()).body())
+                            .brokers()
+                            .isEmpty());
+            assertThat(stale.call(withStore("1")).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"old, OUTDATED", "new, MEMBER"})
+    void laterRegistrationAtAStaleNameServerAdmitsOnlyANewStore(String store, State expected) {
+        RosterStore informed = RosterStore.inMemory(clock);
+        RosterStore stale = RosterStore.inMemory(clock);
+        informed.registered(broker("a", 0, "a:1", "old"), true);
+        informed.change(new ChangeBrokerRoster("a", State.RETIRED, null));
+        stale.merge(informed.groups());
+        informed.missedDeletion(group -> true);
+        clock.advance(Duration.ofMinutes(1));
+        stale.registered(broker("a", 0, "a:1", store), true);
+
+        informed.merge(stale.groups());
+        stale.merge(informed.groups());
+        informed.merge(stale.groups());
+
+        assertThat(informed.groups())
+                .isEqualTo(stale.groups())
+                .map(RosterEntry::state)
+                .containsExactly(expected);
+    }
+
+    @Test
     void onlyAMasterWithAnUnknownStoreLosesOne() {
         RosterStore roster = RosterStore.inMemory(clock);
         for (Registrant harmless : List.of(
@@ -301,8 +346,25 @@ public class RosterTest {
                             7,
                             new TreeMap<>(Map.of(0L, "a:1", 1L, "a:2")),
                             new TreeMap<>(Map.of(0L, "00000000000000aa", 1L, "00000000000000bb")),
-                            new LostStore("00000000000000cc", "a:3")));
+                            new LostStore("00000000000000cc", "a:3"),
+                            0,
+                            false));
             assertThat(roster.encode()).isEqualTo(bytes);
         }
+    }
+
+    /** Never change the text. */
+    @Test
+    void storedRosterWithMissedChangesKeepsItsMeaning() {
+        byte[] bytes =
+                ("{\"groups\":[{\"name\":\"a\",\"cluster\":\"c\",\"state\":\"MEMBER\",\"stamp\":7,\"replicas\":{},"
+                                + "\"admissionStamp\":5,\"missedChange\":true}],\"duplicates\":[]}")
+                        .getBytes(StandardCharsets.UTF_8);
+        BrokerRoster roster = BrokerRoster.decode(ByteBuffer.wrap(bytes));
+
+        assertThat(roster.groups())
+                .containsExactly(
+                        new RosterEntry("a", "c", State.MEMBER, 7, new TreeMap<>(), new TreeMap<>(), null, 5, true));
+        assertThat(roster.encode()).isEqualTo(bytes);
     }
 }

@@ -2,6 +2,7 @@ package io.pharos.nameserver.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.nameserver.route.BrokerIdentity;
+import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
@@ -18,6 +19,9 @@ import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,10 +30,14 @@ import org.slf4j.LoggerFactory;
 /** Connects the roster to registrations, deletions and operators' requests. Thread-safe. */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final long ANY_CONNECTION = Long.MAX_VALUE;
 
     private final RosterStore roster;
     private final DuplicateBrokers duplicates;
     private final Routes routes;
+
+    /** Keeps an eviction from finding a new store in the routes before the roster has recorded it. */
+    private final ReadWriteLock admission = new ReentrantReadWriteLock();
 
     public Membership(RosterStore roster, Routes routes, Clock clock) {
         this.roster = roster;
@@ -65,10 +73,18 @@ public final class Membership {
                             + " removed; start it with an empty directory, or accept its old data with 'pharos broker add "
                             + Quoted.bounded(name) + " --keep-data'");
         }
-        boolean hasReturned = routes.group(name) == null;
-        T result = registration.get();
-        roster.registered(
-                new RosterStore.Registrant(broker, store, content.dataVersion().stateVersion() > 0), hasReturned);
+        T result;
+        admission.readLock().lock();
+        try {
+            boolean hasReturned = routes.group(name) == null;
+            result = registration.get();
+            roster.registered(
+                    new RosterStore.Registrant(
+                            broker, store, content.dataVersion().stateVersion() > 0),
+                    hasReturned);
+        } finally {
+            admission.readLock().unlock();
+        }
         duplicates.registered(
                 name,
                 broker.brokerId(),
@@ -76,6 +92,37 @@ public final class Membership {
                 connectionId,
                 content.dataVersion().stateVersion());
         return result;
+    }
+
+    /** Removes the routes of the outdated stores that registered here before this name server had learned of their state. */
+    public void evictOutdated() {
+        if (roster.groups().stream().noneMatch(this::isServingOutdated)) {
+            return;
+        }
+        admission.writeLock().lock();
+        try {
+            roster.groups().stream()
+                    .filter(this::isServingOutdated)
+                    .map(entry -> routes.group(entry.name()))
+                    .filter(Objects::nonNull)
+                    .forEach(this::evict);
+        } finally {
+            admission.writeLock().unlock();
+        }
+    }
+
+    /** An empty slave is admitted, and waits for its master. */
+    private boolean isServingOutdated(RosterEntry entry) {
+        Group group = entry.state() == RosterEntry.State.OUTDATED ? routes.group(entry.name()) : null;
+        return group != null && group.data().addresses().containsKey(0L);
+    }
+
+    private void evict(Group group) {
+        LOG.warn("outdated broker group removed from the routes broker=[{}]", Quoted.bounded(group.name()));
+        List<BrokerIdentity> replicas = group.members().stream()
+                .map(member -> new BrokerIdentity(group.cluster(), group.name(), member.id(), member.address()))
+                .toList();
+        routes.unregister(replicas, ANY_CONNECTION).toCompletableFuture().join();
     }
 
     /** A topic of a cluster, or for null of all, has been deleted. */

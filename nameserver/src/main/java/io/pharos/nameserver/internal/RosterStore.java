@@ -106,12 +106,7 @@ public final class RosterStore {
         RosterEntry known = groups.get(broker.brokerName());
         RosterEntry entry = known != null && known.cluster().equals(broker.cluster())
                 ? known
-                : new RosterEntry(
-                        broker.brokerName(),
-                        broker.cluster(),
-                        State.MEMBER,
-                        known == null ? 0 : known.stamp(),
-                        new TreeMap<>());
+                : new RosterEntry(broker.brokerName(), broker.cluster(), State.MEMBER, 0, new TreeMap<>());
         if (entry.state() == State.OUTDATED ? id == 0 : entry.state() == State.RETIRED && hasReturned) {
             // The operator has given up the stores of a retired group, so new ones are no loss.
             entry = entry.in(State.MEMBER).with(entry.replicas(), new TreeMap<>(), null);
@@ -130,8 +125,12 @@ public final class RosterStore {
             }
             entry = entry.with(replicas, stores, lostStore(entry, registrant));
         }
+        if (id == 0) {
+            // The operator can repeat the change now.
+            entry = entry.withMissedChange(false);
+        }
         if (!entry.equals(known)) {
-            put(entry.stamped(clock.wallMillis()));
+            put(entry.after(known, clock.wallMillis()));
         }
     }
 
@@ -160,9 +159,13 @@ public final class RosterStore {
             SortedMap<Long, String> stores = new TreeMap<>(before.stores());
             replicas.keySet().removeIf(id -> id.equals(change.removedReplica()));
             stores.keySet().removeIf(id -> id.equals(change.removedReplica()));
-            RosterEntry after = before.with(replicas, stores, before.lostStore());
+            RosterEntry next = before.with(replicas, stores, before.lostStore());
             State state = change.state();
-            put((state == null ? after : after.in(state)).stamped(clock.wallMillis()));
+            next = state == null ? next : next.in(state);
+            if (change.missedChange()) {
+                next = next.state() == State.MEMBER ? next.withMissedChange(true) : next.in(State.OUTDATED);
+            }
+            put(next.after(before, clock.wallMillis()));
         });
         return known;
     }
@@ -171,7 +174,7 @@ public final class RosterStore {
     public synchronized void missedDeletion(Predicate<RosterEntry> absent) {
         groups().stream()
                 .filter(group -> group.state() == State.RETIRED && absent.test(group))
-                .forEach(group -> put(group.in(State.OUTDATED).stamped(clock.wallMillis())));
+                .forEach(group -> put(group.in(State.OUTDATED).after(group, clock.wallMillis())));
     }
 
     /** Adopts the entries of a peer that are later than this name server's. */
@@ -182,9 +185,23 @@ public final class RosterStore {
                     ? groups.size() < MAX_GROUPS || other.state() == State.MEMBER
                     : !RosterEntry.later(own, other).equals(own);
             if (isNew && Math.max(other.replicas().size(), other.stores().size()) <= MAX_REPLICAS) {
-                put(other);
+                put(
+                        own != null && hasStartedAnew(own, other)
+                                ? own.after(other, Math.max(own.stamp(), clock.wallMillis()))
+                                : other);
             }
         }
+    }
+
+    /** Whether a group came here with a new store after a peer had found it outdated, which the peer would have admitted too. */
+    private static boolean hasStartedAnew(RosterEntry own, RosterEntry other) {
+        String store = own.stores().get(0L);
+        return other.state() == State.OUTDATED
+                && own.state() != State.OUTDATED
+                && own.stamp() > other.stamp()
+                && store != null
+                && !other.stores().isEmpty()
+                && !other.stores().containsValue(store);
     }
 
     private void put(RosterEntry entry) {

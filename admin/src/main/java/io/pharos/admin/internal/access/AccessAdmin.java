@@ -361,7 +361,7 @@ public final class AccessAdmin {
     /** A retired group would keep a revoked right or secret, so its store must not return unnoticed. */
     private List<Outcome> recorded(Scope scope, List<Outcome> outcomes) {
         if (outcomes.stream().anyMatch(Outcome::ok)) {
-            Roster.read(client).markOutdated(scope);
+            Roster.read(client).markOutdated(scope, outcomes);
         }
         return outcomes;
     }

@@ -179,9 +179,35 @@ public record Roster(
         return "start its brokers, or go on without it: 'pharos broker remove " + missing + "'";
     }
 
-    /** Records that the retired groups of a scope miss a change that takes rights or data away. */
+    /**
+     * Records that the groups of a scope that are down miss a change that takes rights or data away. A retired one is outdated at
+     * once, and a member if it is {@linkplain #remove removed} before it returns.
+     */
     public void markOutdated(Scope scope) {
-        absent(scope, State.RETIRED).forEach(group -> set(group.name(), State.OUTDATED));
+        Stream.concat(absent(scope, State.RETIRED), absent(scope, State.MEMBER))
+                .filter(group -> !group.missedChange())
+                .forEach(group -> markMissed(group.name()));
+    }
+
+    /** As {@link #markOutdated}, and also for the members with a dead replica on which the change has failed. */
+    public void markOutdated(Scope scope, List<Outcome> outcomes) {
+        markOutdated(scope);
+        outcomes.stream()
+                .filter(outcome -> !outcome.ok())
+                .map(Outcome::target)
+                .filter(name -> registrations.containsKey(name) && isMember(name) && lacksReplica(name))
+                .forEach(this::markMissed);
+    }
+
+    private void markMissed(String name) {
+        change(new ChangeBrokerRoster(name, null, null, true));
+    }
+
+    /** Takes a member that is down off the roster. Returns whether it has missed a change, so that its store must not return. */
+    public boolean remove(String name) {
+        boolean isOutdated = find(name).filter(RosterEntry::missedChange).isPresent();
+        set(name, isOutdated ? State.OUTDATED : State.RETIRED);
+        return isOutdated;
     }
 
     public void set(String name, State state) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -27,6 +28,7 @@ public final class TopicPurge implements Repair {
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
     private final AdminClient client;
+    private final Scope scope;
     private final String topic;
     private final long beforeMillis;
     private final Map<BrokerClient, List<Cut>> cuts;
@@ -34,6 +36,7 @@ public final class TopicPurge implements Repair {
     /** Plans to remove the messages that were stored before a time; all for null. */
     public TopicPurge(AdminClient client, Scope scope, String topic, @Nullable Instant before) {
         this.client = client;
+        this.scope = scope;
         this.topic = topic;
         ResourceNames.checkTopic(topic);
         if (before != null
@@ -78,6 +81,7 @@ public final class TopicPurge implements Repair {
 
     /** Removes no message that an earlier preview did not count. {@code previewed} has its new offsets by broker and queue id. */
     public List<Outcome> applyWithin(Map<String, List<Long>> previewed) {
+        String warning = markRetiredGroups();
         return client.apply(cuts.keySet(), broker -> {
             List<Long> limits = previewed.getOrDefault(broker.name(), List.of());
             if (limits.isEmpty() && !requireNonNull(cuts.get(broker)).isEmpty()) {
@@ -85,7 +89,19 @@ public final class TopicPurge implements Repair {
             }
             return send(broker, false, limits).stream()
                             .mapToLong(cut -> cut.to() - cut.from())
-                            .sum() + " messages purged";
+                            .sum() + " messages purged" + warning;
         });
+    }
+
+    /** A retired group would bring its messages back. Returns a warning if the caller may purge, but not change the roster. */
+    private String markRetiredGroups() {
+        String cluster = cuts.keySet().iterator().next().ref().cluster();
+        try {
+            Roster.read(client).markOutdated(new Scope(cluster, scope.brokers()));
+            return "";
+        } catch (AdminException unchanged) {
+            return "; a drained or removed broker group keeps its messages if it returns, because "
+                    + unchanged.getMessage();
+        }
     }
 }

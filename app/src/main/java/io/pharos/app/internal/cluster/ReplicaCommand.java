@@ -4,7 +4,6 @@ import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.restart.ReplicaCommands;
-import io.pharos.protocol.internal.roster.RosterEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,7 @@ public final class ReplicaCommand extends CommandGroup {
                 admin.removeGroup(addresses, broker);
                 Roster roster = Roster.read(admin());
                 if (roster.isMember(broker)) {
-                    roster.set(broker, RosterEntry.State.RETIRED);
+                    roster.remove(broker);
                 }
             } else {
                 admin.remove(addresses, broker, replica);

@@ -43,7 +43,11 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
             throw AdminException.rejected(broker + " is running; run 'pharos drain " + broker + "', or stop it first");
         } else if (roster.isMember(broker)) {
             confirm("go on without " + broker + " and the messages that it stores");
-            roster.set(broker, RosterEntry.State.RETIRED);
+            if (roster.remove(broker)) {
+                output().notice(broker
+                        + " has missed a change of rights, so it can return only with empty directories, or with 'pharos broker add "
+                        + broker + " --keep-data'");
+            }
         }
         return output().outcomes(
                         List.of(new Outcome(broker, true, id == null ? "removed" : "slave " + id + " removed")));

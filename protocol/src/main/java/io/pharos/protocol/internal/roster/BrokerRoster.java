@@ -64,6 +64,12 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
             json.writeStringField("lostStore", lost.id());
             json.writeStringField("lostStoreAddress", lost.address());
         }
+        if (group.admissionStamp() != 0) {
+            json.writeNumberField("admissionStamp", group.admissionStamp());
+        }
+        if (group.missedChange()) {
+            json.writeBooleanField("missedChange", true);
+        }
         json.writeEndObject();
     }
 
@@ -140,7 +146,9 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
                     stores,
                     scalars.containsKey("lostStore")
                             ? new RosterEntry.LostStore(text("lostStore"), text("lostStoreAddress"))
-                            : null);
+                            : null,
+                    Json.parse(WHAT, scalars.getOrDefault("admissionStamp", "0")),
+                    "true".equals(scalars.get("missedChange")));
         }
 
         Duplicate duplicate() {

@@ -16,13 +16,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state null to keep it
  * @param removedReplica a broker id; null to keep all
+ * @param missedChange records that the group has missed a change, which makes a retired one outdated
  */
 public record ChangeBrokerRoster(
         String brokerName,
         RosterEntry.@Nullable State state,
-        @Nullable Long removedReplica) implements Request {
+        @Nullable Long removedReplica,
+        boolean missedChange) implements Request {
     public static final RequestSpec<ChangeBrokerRoster> SPEC =
             new RequestSpec<>(31_007, "CHANGE_BROKER_ROSTER", ChangeBrokerRoster::decode);
+
+    public ChangeBrokerRoster(String brokerName, RosterEntry.@Nullable State state, @Nullable Long removedReplica) {
+        this(brokerName, state, removedReplica, false);
+    }
 
     private static ChangeBrokerRoster decode(Command command) {
         FieldReader fields = new FieldReader("CHANGE_BROKER_ROSTER", command.ext());
@@ -30,7 +36,8 @@ public record ChangeBrokerRoster(
         return new ChangeBrokerRoster(
                 fields.text("brokerName"),
                 state == null ? null : parse(state),
-                fields.optionalNumber("removedReplica", 0, Long.MAX_VALUE));
+                fields.optionalNumber("removedReplica", 0, Long.MAX_VALUE),
+                fields.flag("missedChange"));
     }
 
     private static RosterEntry.State parse(String state) {
@@ -54,6 +61,7 @@ public record ChangeBrokerRoster(
                 .put("brokerName", brokerName)
                 .put("state", state == null ? null : state.name())
                 .put("removedReplica", removedReplica == null ? null : removedReplica.toString())
+                .put("missedChange", missedChange ? "true" : null)
                 .build();
     }
 }

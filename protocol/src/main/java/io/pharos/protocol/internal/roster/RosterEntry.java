@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the last address of each broker id
  * @param stores the last {@link StoreId} of each broker id that has one
  * @param lostStore null unless the master has a store that the group never had, and no operator has accepted it
+ * @param admissionStamp the stamp of the version that last became, or ceased to be, {@link State#OUTDATED}; 0 for none
+ * @param missedChange whether a member has missed a change of rights since its master last registered
  */
 public record RosterEntry(
         String name,
@@ -21,9 +23,13 @@ public record RosterEntry(
         long stamp,
         SortedMap<Long, String> replicas,
         SortedMap<Long, String> stores,
-        @Nullable LostStore lostStore) {
-    private static final Comparator<RosterEntry> ORDER =
-            Comparator.comparingLong(RosterEntry::stamp).thenComparing(RosterEntry::toString);
+        @Nullable LostStore lostStore,
+        long admissionStamp,
+        boolean missedChange) {
+    /** A name server that has not learned that a group is outdated cannot undo that by accepting its registration. */
+    private static final Comparator<RosterEntry> ORDER = Comparator.comparingLong(RosterEntry::admissionStamp)
+            .thenComparingLong(RosterEntry::stamp)
+            .thenComparing(RosterEntry::toString);
 
     /** The names are stored. */
     public enum State {
@@ -31,7 +37,7 @@ public record RosterEntry(
         MEMBER,
         /** It was drained or removed, and may be absent. It is a member again when it returns. */
         RETIRED,
-        /** It has missed a deletion or a change of rights while it was retired, so its old store must not serve again. */
+        /** It is retired, and has missed a deletion, a purge or a change of rights, so its old store must not serve again. */
         OUTDATED
     }
 
@@ -45,21 +51,29 @@ public record RosterEntry(
 
     /** An entry without stores. */
     public RosterEntry(String name, String cluster, State state, long stamp, SortedMap<Long, String> replicas) {
-        this(name, cluster, state, stamp, replicas, new TreeMap<>(), null);
+        this(name, cluster, state, stamp, replicas, new TreeMap<>(), null, 0, false);
     }
 
     /** In another state, which also accepts the master's store. */
     public RosterEntry in(State next) {
-        return new RosterEntry(name, cluster, next, stamp, replicas, stores, null);
+        return new RosterEntry(name, cluster, next, stamp, replicas, stores, null, admissionStamp, false);
     }
 
     public RosterEntry with(SortedMap<Long, String> addresses, SortedMap<Long, String> ids, @Nullable LostStore lost) {
-        return new RosterEntry(name, cluster, state, stamp, addresses, ids, lost);
+        return new RosterEntry(name, cluster, state, stamp, addresses, ids, lost, admissionStamp, missedChange);
     }
 
-    /** As the next version. */
-    public RosterEntry stamped(long nowMillis) {
-        return new RosterEntry(name, cluster, state, Math.max(nowMillis, stamp + 1), replicas, stores, lostStore);
+    public RosterEntry withMissedChange(boolean missed) {
+        return new RosterEntry(name, cluster, state, stamp, replicas, stores, lostStore, admissionStamp, missed);
+    }
+
+    /** As the version after another one; null for the first. */
+    public RosterEntry after(@Nullable RosterEntry before, long nowMillis) {
+        long next = Math.max(nowMillis, before == null ? 1 : before.stamp + 1);
+        long admission = before == null
+                ? 0
+                : (before.state == State.OUTDATED) == (state == State.OUTDATED) ? before.admissionStamp : next;
+        return new RosterEntry(name, cluster, state, next, replicas, stores, lostStore, admission, missedChange);
     }
 
     /** The later of two versions. The result does not depend on their order, so name servers converge. */
