@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
@@ -77,6 +78,34 @@ class NetworksTest {
             cluster.stopBroker("a");
             cluster.startBroker("a", "listenPort=" + a.substring(a.indexOf(':') + 1));
             await().untilAsserted(() -> assertThat(ask(outside, route)).contains(a));
+        }
+    }
+
+    @Test
+    void copiedAliasIsRefusedInAnotherGroupAndTakesNothingFromARunningReplica(@TempDir Path directory)
+            throws Exception {
+        int port = TestPorts.reserve();
+        String outside = "127.0.0.1:" + port;
+        String copied = "advertisedAddresses=outside=" + ALIAS;
+        try (TestCluster cluster = new TestCluster(directory, 1)) {
+            cluster.restartNameServer(0, List.of("networkListeners=outside=" + port));
+            BrokerClient a = cluster.startBroker("a", copied);
+            int otherPort = TestPorts.reserve();
+
+            cluster.launchBroker("b", copied, "listenPort=" + otherPort);
+
+            BrokerClient b = BrokerClient.at(a.client(), "b", "127.0.0.1:" + otherPort);
+            await().until(() -> ask(outside, new GetBrokerClusterInfo()).contains("\"b\"")
+                    || b.runtime().stats().values().toString().contains("advertisedAddresses"));
+            assertThat(ask(outside, new GetBrokerClusterInfo()))
+                    .contains(ALIAS)
+                    .doesNotContain("\"b\"", a.ref().address());
+
+            cluster.stopBroker("b");
+            cluster.launchBroker("slave", copied, "brokerName=a", "brokerId=1", "brokerRole=SLAVE");
+            await().until(() -> ask(outside, new GetBrokerClusterInfo()).contains("\"1\":"));
+            assertThat(ask(outside, new GetBrokerClusterInfo()))
+                    .doesNotContain(a.ref().address());
         }
     }
 

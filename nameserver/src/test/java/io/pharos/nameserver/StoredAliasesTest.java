@@ -32,7 +32,7 @@ class StoredAliasesTest {
         }
         Path written = directory.resolve("written.json");
         AddressAliases fresh = open(written);
-        ALIASES.forEach((address, alias) -> fresh.store(address, "outside=" + alias));
+        ALIASES.forEach((address, alias) -> fresh.store("a", address, "outside=" + alias, other -> null));
 
         assertThat(open(pinned).in("outside")).isEqualTo(ALIASES);
         assertThat(written).hasSameBinaryContentAs(pinned);

@@ -92,7 +92,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         try {
             RegistrationDecoder.Decoded decoded =
                     decode(request, exchange.command().version(), header.identity());
-            aliases.store(request.brokerAddr(), networksOf(exchange));
+            aliases.store(request.brokerName(), request.brokerAddr(), networksOf(exchange), membership::groupAt);
             Origin origin = new Origin(connection, exchange.connection()::isOpen);
             RegistrationResult result = membership.register(
                     header.identity(),

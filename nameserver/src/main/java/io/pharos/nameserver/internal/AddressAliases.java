@@ -1,14 +1,17 @@
 package io.pharos.nameserver.internal;
 
 import io.pharos.nameserver.kv.KvStore;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.remoting.Connection;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,11 +67,29 @@ public final class AddressAliases {
                         advertised(network).get(address), parse(field).get(network)));
     }
 
-    /** Blocks on disk I/O. A failure is only logged, so that the broker serves its own network; its next registration tries again. */
-    public synchronized void store(String address, @Nullable String field) {
+    /**
+     * Blocks on disk I/O. A failure is only logged, so that the broker serves its own network; its next registration tries again.
+     *
+     * @param groupAt the broker group that has a replica at an address; null for none
+     * @throws RequestFailed if another group has one of the aliases, because clients would take that group for this one
+     */
+    public synchronized void store(
+            String group, String address, @Nullable String field, Function<String, @Nullable String> groupAt) {
+        for (String network : settings.networksByPort().values()) {
+            String alias = parse(field).get(network);
+            for (String other : othersWith(network, alias, address)) {
+                String owner = groupAt.apply(other);
+                if (owner != null && !owner.equals(group)) {
+                    throw new RequestFailed(
+                            ResponseCode.SYSTEM_ERROR,
+                            "advertisedAddresses has an address of broker group " + Quoted.bounded(owner)
+                                    + " in network " + network + "; choose another one, or remove that group first");
+                }
+            }
+        }
         try {
             for (String network : settings.networksByPort().values()) {
-                store(network, address, parse(field).get(network));
+                storeIn(network, address, parse(field).get(network), groupAt);
             }
         } catch (IOException failure) {
             LOG.error(
@@ -78,7 +99,9 @@ public final class AddressAliases {
         }
     }
 
-    private void store(String network, String address, @Nullable String alias) throws IOException {
+    private void storeIn(
+            String network, String address, @Nullable String alias, Function<String, @Nullable String> groupAt)
+            throws IOException {
         String namespace = NAMESPACE_PREFIX + network;
         if (alias == null) {
             kv.delete(namespace, address);
@@ -86,11 +109,19 @@ public final class AddressAliases {
         }
         kv.put(namespace, address, alias);
         // A container that returns with another IP address would leave an entry each time.
-        for (Map.Entry<String, String> other : advertised(network).entrySet()) {
-            if (other.getValue().equals(alias) && !other.getKey().equals(address)) {
-                kv.delete(namespace, other.getKey());
+        for (String other : othersWith(network, alias, address)) {
+            if (groupAt.apply(other) == null) {
+                kv.delete(namespace, other);
             }
         }
+    }
+
+    private List<String> othersWith(String network, @Nullable String alias, String address) {
+        return advertised(network).entrySet().stream()
+                .filter(other ->
+                        other.getValue().equals(alias) && !other.getKey().equals(address))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static Map<String, String> parse(@Nullable String field) {

@@ -18,6 +18,7 @@ import io.pharos.remoting.Exchange;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -129,6 +130,16 @@ public final class Membership {
     public void topicDeleted(@Nullable String cluster) {
         roster.missedDeletion(group -> routes.group(group.name()) == null
                 && (cluster == null || cluster.isEmpty() || cluster.equals(group.cluster())));
+    }
+
+    /** The member or running group that has a replica at an address; null for none. */
+    public @Nullable String groupAt(String address) {
+        return roster.groups().stream()
+                .filter(group -> group.replicas().containsValue(address))
+                .filter(group -> group.state() == RosterEntry.State.MEMBER || routes.group(group.name()) != null)
+                .max(Comparator.comparingLong(RosterEntry::stamp))
+                .map(RosterEntry::name)
+                .orElse(null);
     }
 
     /** The members that have no registered replica. */
