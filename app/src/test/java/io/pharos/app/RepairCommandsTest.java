@@ -8,6 +8,8 @@ import io.pharos.admin.AdminFailure;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.Plan;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.PollConsumer;
@@ -128,6 +130,23 @@ class RepairCommandsTest {
                 client.consumer("archive").subscribe("logs").listen(message -> seen.add(message.text()))) {
             await().untilAsserted(() -> assertThat(seen).containsExactly("new"));
         }
+    }
+
+    @Test
+    void purgeThatWasPlannedBeforeItsTopicWasRecreatedRemovesNothing() {
+        cluster.ok("topic create reborn -q 1 -b a");
+        fill(a, "reborn", 2);
+        TopicPurge plan = new TopicPurge(a.client(), Scope.ALL, "reborn", null);
+        cluster.ok("topic delete reborn -y");
+        cluster.ok("topic create reborn -q 1 -b a");
+        fill(a, "reborn", 3);
+
+        assertThat(plan.apply()).singleElement().satisfies(outcome -> {
+            assertThat(outcome.ok()).isFalse();
+            assertThat(outcome.detail()).contains("recreated since the preview");
+        });
+
+        assertThat(a.ranges("reborn", 1).get(0).countFrom(0)).isEqualTo(3);
     }
 
     @Test

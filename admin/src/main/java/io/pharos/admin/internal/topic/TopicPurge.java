@@ -10,6 +10,8 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.PurgeTopic.Cut;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Removes a topic's oldest messages for all groups. Messages that arrive after the preview stay. */
@@ -32,6 +35,9 @@ public final class TopicPurge implements Repair {
     private final String topic;
     private final long beforeMillis;
     private final Map<BrokerClient, List<Cut>> cuts;
+
+    /** Identifies the previewed topic on each broker. */
+    private final Map<String, Long> begun = new ConcurrentHashMap<>();
 
     /** Plans to remove the messages that were stored before a time; all for null. */
     public TopicPurge(AdminClient client, Scope scope, String topic, @Nullable Instant before) {
@@ -51,11 +57,16 @@ public final class TopicPurge implements Repair {
     }
 
     private List<Cut> send(BrokerClient broker, boolean dryRun, List<Long> limits) {
-        return AdminClient.decode(
+        Command response = broker.callExtension(
+                new PurgeTopic(topic, beforeMillis, dryRun, limits, begun.get(broker.name())), JOB);
+        begun.putIfAbsent(
                 broker.name(),
-                broker.callExtension(new PurgeTopic(topic, beforeMillis, dryRun, limits), JOB)
-                        .body(),
-                PurgeTopic::decodeCuts);
+                AdminClient.decode(
+                        broker.name(),
+                        response.ext(),
+                        ext -> new FieldReader(PurgeTopic.SPEC.name(), ext)
+                                .number(PurgeTopic.BEGUN, Long.MIN_VALUE, Long.MAX_VALUE)));
+        return AdminClient.decode(broker.name(), response.body(), PurgeTopic::decodeCuts);
     }
 
     @Override

@@ -33,6 +33,13 @@ public record Purger(Topics topics, RetentionTable table, MessageStore store, Ch
             throw new RequestFailed(ResponseCode.TOPIC_NOT_EXIST, "Topic " + Quoted.bounded(topic) + " does not exist");
         }
         long begun = store.begun(topic);
+        Long previewed = request.begun();
+        // The offset returns to 0 once the log starts after it.
+        if (previewed != null && previewed < begun) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "topic " + Quoted.bounded(topic) + " was recreated since the preview; nothing was purged");
+        }
         int queues = Math.max(Math.max(config.readQueues(), config.writeQueues()), store.queueIdLimit(topic));
         List<Cut> cuts = new ArrayList<>();
         for (int queueId = 0; queueId < queues; queueId++) {

@@ -15,6 +15,7 @@ import io.pharos.broker.queue.internal.QueueSource;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.retention.internal.Purger;
 import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
@@ -67,6 +68,7 @@ public record RepairFeature(
     }
 
     private Reply purge(PurgeTopic request, Exchange exchange) {
+        long begun = purger.store().begun(request.topic());
         List<PurgeTopic.Cut> cuts;
         try {
             cuts = purger.purge(request);
@@ -91,7 +93,7 @@ public record RepairFeature(
                         .toArray(CompletableFuture<?>[]::new)));
             }
         }
-        return Reply.ok(PurgeTopic.encode(cuts));
+        return Reply.ok(ExtFields.builder().put(PurgeTopic.BEGUN, begun).build(), PurgeTopic.encode(cuts));
     }
 
     private Reply skip(SkipMessage request, Exchange exchange) {
