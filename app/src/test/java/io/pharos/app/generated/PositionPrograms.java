@@ -13,6 +13,7 @@ import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.Resend;
 import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.MoveMaster;
 import io.pharos.app.generated.step.MachineSteps.Restart;
@@ -83,6 +84,19 @@ final class PositionPrograms {
             entry(
                     "another member's progress does not validate the offset of a consumer of lost messages",
                     program(TWO_REGIONS, PUSH, LOSE, SEND, new Pull(GROUP, 2, QUEUE, 1, true), PULL)),
+            entry(
+                    "the receipts that a reset has ended keep no message from expiring",
+                    program(
+                            SINGLE,
+                            PUSH,
+                            DELETE,
+                            new CreateTopic(TOPIC, new Topic.Settings(2, false, 0, false, 1)),
+                            SEND,
+                            new Advance(35),
+                            new Pop(GROUP, QUEUE, false, 3, false),
+                            new Advance(35),
+                            new Reset(GROUP, TOPIC, Reset.Target.LATEST),
+                            new Advance(15))),
             entry(
                     "pops follow a reset that a pull has seen first",
                     program(SINGLE, PUSH, SEND, POP, new Reset(GROUP, TOPIC, Reset.Target.EARLIEST), FETCH, POP)),

@@ -439,7 +439,7 @@ public final class PopService implements MasterService {
 
     /** For each queue of these topics, the lowest leased offset whose invisible time ends after the topic's time. */
     public Map<QueueName, Long> lowestLeases(Map<String, Long> visibleAfterMillis) {
-        return context.state().lowestLeases(visibleAfterMillis);
+        return context.state().lowestLeases(visibleAfterMillis, context.offsets()::isOutdated);
     }
 
     /** How many messages at or after a consumer offset the group has finished. They are no part of its lag. */

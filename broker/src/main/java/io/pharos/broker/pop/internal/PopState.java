@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +51,18 @@ final class PopState {
         return of(key).values().stream().mapToLong(PopQueue::leaseCount).sum();
     }
 
-    Map<QueueName, Long> lowestLeases(Map<String, Long> visibleAfterMillis) {
+    Map<QueueName, Long> lowestLeases(
+            Map<String, Long> visibleAfterMillis, BiPredicate<GroupQueue, PopQueue> isOutdated) {
         Map<QueueName, Long> lowest = new HashMap<>();
         queues.forEach((key, byId) -> {
             Long millis = visibleAfterMillis.get(key.topic());
             if (millis != null) {
-                byId.forEach((queueId, queue) -> queue.lowestLease(millis)
-                        .ifPresent(offset -> lowest.merge(new QueueName(key.topic(), queueId), offset, Math::min)));
+                byId.forEach((queueId, queue) -> {
+                    OptionalLong offset = queue.lowestLease(millis);
+                    if (offset.isPresent() && !isOutdated.test(key.queue(queueId), queue)) {
+                        lowest.merge(new QueueName(key.topic(), queueId), offset.getAsLong(), Math::min);
+                    }
+                });
             }
         });
         return lowest;
