@@ -16,9 +16,13 @@ import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +43,10 @@ public final class ClusterClient implements AutoCloseable {
             .executor(Runnable::run)
             .maximumSize(MAX_CACHED_ROUTES)
             .build();
+
+    /** When a name server last failed to respond. */
+    private final Map<String, Long> failedNanos = new ConcurrentHashMap<>();
+
     private @Nullable RemotingClient client;
     private boolean closed;
 
@@ -65,7 +73,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Queries the name servers for a route. If none responds, the last known route is used. Empty if there is none. */
     public CompletableFuture<Optional<TopicRoute>> route(String topic) {
-        return queryRoute(topic, nameServers.get(), 0, false, any -> true);
+        return queryRoute(topic, responsiveFirst(), 0, false, any -> true);
     }
 
     /** A route that was used lately, which is refreshed in the background; else as {@link #route}. */
@@ -93,12 +101,22 @@ public final class ClusterClient implements AutoCloseable {
         return cachedRoute(topic)
                 .thenCompose(cached -> cached.isEmpty() || usable.test(cached.get())
                         ? CompletableFuture.completedFuture(cached)
-                        : queryRoute(topic, nameServers.get(), 0, false, usable));
+                        : queryRoute(topic, responsiveFirst(), 0, false, usable));
     }
 
     /** Whether the broker has any name server. */
     public boolean hasNameServers() {
         return !nameServers.get().isEmpty();
+    }
+
+    /** Each name server of a lost region would otherwise cost every lookup a timeout. */
+    private List<String> responsiveFirst() {
+        long now = clock.monotonicNanos();
+        failedNanos.values().removeIf(failed -> now - failed > MAX_AGE_NANOS);
+        Set<String> failed = Set.copyOf(failedNanos.keySet());
+        return nameServers.get().stream()
+                .sorted(Comparator.comparing(failed::contains))
+                .toList();
     }
 
     private CompletableFuture<Optional<TopicRoute>> queryRoute(
@@ -114,6 +132,9 @@ public final class ClusterClient implements AutoCloseable {
                 .handle((response, failure) -> Optional.ofNullable(response))
                 .thenCompose(received -> {
                     Command response = received.orElse(null);
+                    if (response == null) {
+                        failedNanos.put(servers.get(next), clock.monotonicNanos());
+                    }
                     if (response == null || response.code() != ResponseCode.SUCCESS) {
                         boolean absent = response != null && response.code() == ResponseCode.TOPIC_NOT_EXIST;
                         return queryRoute(topic, servers, next + 1, unknown || absent, usable);

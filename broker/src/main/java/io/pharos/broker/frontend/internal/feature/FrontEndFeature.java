@@ -20,7 +20,6 @@ import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.frontend.internal.TraceWriter;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.memory.internal.MemoryBudget;
-import io.pharos.broker.registration.NameServerStatus;
 import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Authorization;
@@ -50,7 +49,6 @@ import io.pharos.server.RemotingSetup;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.access.Plane;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -107,14 +105,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         clientGate = access.rules().gate(new RequestSpec<>(0, "call", GrpcCall.ROUTE::decode), Plane.CLIENT);
 
         cluster = new ClusterClient(
-                RemotingSetup.ofClient(config.get()),
-                () -> nameServers.status().stream()
-                        .sorted(Comparator.comparing(status -> status.lastFailure() > status.lastSuccess()))
-                        .map(NameServerStatus::address)
-                        .toList(),
-                access.peerCredential(),
-                clock,
-                timer);
+                RemotingSetup.ofClient(config.get()), nameServers::forLookups, access.peerCredential(), clock, timer);
         forwarding = new Forwarding(cluster, rights.control().isEnabled(), access.peerCredential() != null, clock);
     }
 

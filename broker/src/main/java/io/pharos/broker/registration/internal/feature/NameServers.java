@@ -24,6 +24,7 @@ import io.pharos.server.RemotingSetup;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +42,7 @@ public final class NameServers implements AutoCloseable {
     private final WorkerPool lookups;
     private final RemotingClient client;
     private final Registrar registrar;
-    private List<String> addresses;
+    private volatile List<String> addresses;
     private boolean started;
     private boolean withdrawn;
     private volatile long epoch;
@@ -190,6 +191,15 @@ public final class NameServers implements AutoCloseable {
     /** The registration status of each name server. */
     public List<NameServerStatus> status() {
         return registrar.status();
+    }
+
+    /** The name servers to ask for routes, those that work first. A standby registers with none, and still needs routes. */
+    public List<String> forLookups() {
+        List<String> linked = status().stream()
+                .sorted(Comparator.comparing(status -> status.lastFailure() > status.lastSuccess()))
+                .map(NameServerStatus::address)
+                .toList();
+        return linked.isEmpty() ? addresses : linked;
     }
 
     /** The name servers that have accepted the registration. */
