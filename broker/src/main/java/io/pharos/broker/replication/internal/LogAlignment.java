@@ -64,6 +64,13 @@ record LogAlignment(
         }
         long epoch = own.lastEpoch(log.end());
         if (common < log.end() && wasEndedByPromotion(epoch)) {
+            if (common < log.start()) {
+                LOG.error(
+                        "messages that the active region lacks were deleted here, and only another replica can save them"
+                                + " from=[{}] to=[{}]",
+                        common,
+                        log.start());
+            }
             state.saveTail(epoch, Math.max(common, log.start()));
         }
         long corrupt = log.firstCorrupt();

@@ -33,6 +33,7 @@ final class Cleaner {
 
     private final TierContext context;
     private final CatalogLog log;
+    private final StandbyProgress standbys;
 
     /** For packs that were checked and kept, the topic with the longest retention. */
     private final Map<PackName, String> holders = new HashMap<>();
@@ -43,7 +44,8 @@ final class Cleaner {
     /** Abandoned uploads whose objects this master has deleted once. */
     private final Set<String> deleted = new HashSet<>();
 
-    Cleaner(TierContext context, CatalogLog log) {
+    Cleaner(TierContext context, CatalogLog log, StandbyProgress standbys) {
+        this.standbys = standbys;
         this.context = context;
         this.log = log;
     }
@@ -146,7 +148,10 @@ final class Cleaner {
 
     private boolean delete() throws IOException {
         Catalog catalog = log.catalog();
+        // A standby that lacks a tombstone still lists the object, and would need it after a promotion.
+        long copiedTo = standbys.copiedTo();
         List<Map.Entry<String, Catalog.Tombstone>> due = catalog.tombstones().entrySet().stream()
+                .filter(tombstone -> tombstone.getValue().offset() < copiedTo)
                 .filter(tombstone -> !(context.settings().backup()
                         && waitsForBackup(tombstone.getKey(), tombstone.getValue(), catalog.backups())))
                 .filter(tombstone -> isFinal(tombstone.getValue()) || !deleted.contains(tombstone.getKey()))

@@ -1,6 +1,7 @@
 package io.pharos.broker.tier.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateComponent;
@@ -46,6 +47,7 @@ public final class Tier implements MasterService, AutoCloseable {
     private final Backlog backlog;
     private final UploadedByMaster uploadedByMaster = new UploadedByMaster();
     private final LongAdder uploadFailures = new LongAdder();
+    private final ExtensionPoint<StandbyProgress> standbys = new ExtensionPoint<>(StandbyProgress.class);
     private volatile @Nullable Term term;
     private long tidyNanos;
 
@@ -121,6 +123,10 @@ public final class Tier implements MasterService, AutoCloseable {
         return context == null ? 0 : context.packs().cachedBytes();
     }
 
+    public ExtensionPoint<StandbyProgress> standbys() {
+        return standbys;
+    }
+
     public StateComponent state() {
         return state;
     }
@@ -167,7 +173,9 @@ public final class Tier implements MasterService, AutoCloseable {
         }
         term = new Term(
                 changes,
-                context == null ? null : new TierMaster(context, changes, uploadFailures),
+                context == null
+                        ? null
+                        : new TierMaster(context, changes, standbys.orElse(StandbyProgress.NONE), uploadFailures),
                 lostLog || settings.detach() ? catalog.identity() : null);
     }
 

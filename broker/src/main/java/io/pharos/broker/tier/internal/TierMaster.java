@@ -85,12 +85,12 @@ final class TierMaster {
         }
     }
 
-    TierMaster(TierContext context, CatalogLog log, LongAdder failures) {
+    TierMaster(TierContext context, CatalogLog log, StandbyProgress standbys, LongAdder failures) {
         this.context = context;
         this.log = log;
         this.failures = failures;
         uploader = new Uploader(context, log);
-        cleaner = new Cleaner(context, log);
+        cleaner = new Cleaner(context, log, standbys);
         uploading = new Job(Duration.ZERO);
         cleaning = new Job(
                 Collections.min(List.of(MAX_CLEAN_PERIOD, context.settings().window())));

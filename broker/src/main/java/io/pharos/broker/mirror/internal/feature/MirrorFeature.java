@@ -20,11 +20,13 @@ import io.pharos.broker.mirror.internal.SavedTails;
 import io.pharos.broker.mirror.internal.StandbyFeed;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.replication.internal.ReplicaContext;
+import io.pharos.broker.replication.internal.ReplicationStatus;
 import io.pharos.broker.replication.internal.SlaveSession;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.state.internal.GroupLevel;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.tier.internal.StandbyProgress;
 import io.pharos.broker.tier.internal.feature.TierFeature;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
@@ -121,7 +123,7 @@ public final class MirrorFeature implements MirrorHost {
     /** {@code admits} says whether the sender of a request could follow this broker as a standby. */
     public void attach(ReplicaContext context, Region region, MirroredReplica replica, Predicate<Exchange> admits) {
         running = new Running(context, region, replica, admits);
-        storage.store().log().pin(() -> retainedFrom(region.feed()));
+        storage.store().log().pin(() -> retainedFrom(region.feed(), replica));
     }
 
     /** Stops the thread that feeds the standbys. Idempotent. */
@@ -139,6 +141,7 @@ public final class MirrorFeature implements MirrorHost {
             return;
         }
         broker.stage(Stage.ROLE, request -> isSend(request) ? this::refuseWhileStandbysLag : null);
+        broker.extend(StandbyProgress.class, () -> copiedTo(require().region.feed()));
         broker.runtimeInfo(() -> Map.of(GetMirrorStatus.REGION_KEY, name));
         broker.metrics(metrics -> new MirrorMetrics(this).register(metrics.server()));
         broker.onStart(() -> requireNonNull(thread).every(RECORD_PERIOD, this::recordProgress));
@@ -225,18 +228,31 @@ public final class MirrorFeature implements MirrorHost {
                 .toList();
     }
 
-    /** Retention keeps what the best standby lacks, until the disk reaches its first limit. */
-    private long retainedFrom(StandbyFeed feed) {
+    /**
+     * Retention keeps what the best standby lacks, until the disk reaches its first limit. A replica that neither leads nor
+     * follows keeps everything, because the other region may have been promoted without the end of this log.
+     */
+    private long retainedFrom(StandbyFeed feed, MirroredReplica replica) {
         ReplicaLog log = storage.store().log();
-        if (!feed.isLeading() || facts().outside(name).isEmpty() || !log.hasCapacityFor(log.segmentBytes())) {
+        if (!log.hasCapacityFor(log.segmentBytes())) {
             return Long.MAX_VALUE;
         }
-        // A session starts at the last record that its standby has.
-        return feed.standbys().values().stream()
+        if (feed.isLeading()) {
+            // A session starts at the last record that its standby has.
+            return copiedTo(feed) - 1;
+        }
+        ReplicationStatus status = replica.status();
+        return status.master() || status.problem() != null ? 0 : Long.MAX_VALUE;
+    }
+
+    /** See {@link StandbyProgress}. The best standby counts, because a promotion chooses it. */
+    private long copiedTo(StandbyFeed feed) {
+        return facts().outside(name).isEmpty()
+                ? Long.MAX_VALUE
+                : feed.standbys().values().stream()
                         .mapToLong(StandbyFeed.Standby::acknowledged)
                         .max()
-                        .orElse(0)
-                - 1;
+                        .orElse(0);
     }
 
     /** Before a master of an epoch starts its services. */

@@ -83,6 +83,7 @@ public final class TierFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.extend(ClockCheck.class, tier::isClockConfirmed);
+        broker.extensionPoint(tier.standbys());
         broker.state(tier.state());
         broker.masterService(tier);
         broker.onRecover(tier::resumeLostQueues);
