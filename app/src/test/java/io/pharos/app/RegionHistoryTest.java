@@ -4,7 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.QueryRouteRequest;
+import apache.rocketmq.v2.Resource;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.util.List;
@@ -211,6 +219,79 @@ class RegionHistoryTest {
         await().untilAsserted(() -> assertThat(rig.expect(1, "mirror switch --dry-run --to east"))
                 .contains("has deleted unexpired messages", "empty directory"));
         assertThat(rig.run("doctor").out()).contains("has deleted unexpired messages");
+    }
+
+    @Test
+    void standbyRoutesGrpcClientsToTheMastersOfAllGroups() throws Exception {
+        rig.east.start(2, "brokerName=broker-b", "enableControllerMode=false", "namesrvAddr=" + rig.nameServers());
+        rig.eventually("topic create orders --broker broker-b");
+        List<String> masters = List.of("broker-a:" + rig.east.serveGrpc(1), "broker-b:" + rig.east.serveGrpc(2));
+        ManagedChannel standby = NettyChannelBuilder.forAddress("127.0.0.1", rig.west.serveGrpc(1))
+                .usePlaintext()
+                .build();
+        QueryRouteRequest query = QueryRouteRequest.newBuilder()
+                .setTopic(Resource.newBuilder().setName("orders"))
+                .build();
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), "client");
+        try {
+            await().untilAsserted(() -> assertThat(MessagingServiceGrpc.newBlockingStub(standby)
+                            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                            .queryRoute(query)
+                            .getMessageQueuesList())
+                    .map(queue -> queue.getBroker().getName() + ":"
+                            + queue.getBroker().getEndpoints().getAddresses(0).getPort())
+                    .hasSameElementsAs(masters));
+        } finally {
+            standby.shutdownNow();
+        }
+        assertThat(rig.eventually("mirror switch --dry-run --to west")).contains("broker-b has no mirrorRegion");
+
+        rig.east.stop(2);
+        await().untilAsserted(() ->
+                assertThat(rig.expect(1, "mirror switch --dry-run --to west")).contains("incomplete, broker-b"));
+        rig.eventually("broker remove broker-b --yes");
+        rig.eventually("mirror switch --dry-run --to west");
+    }
+
+    @Test
+    void recoveryReturnsTheRetriesOfCopiedMessagesAndNothingToANewOwner() throws Exception {
+        rig.ok("topic create reused --queues 1");
+        BrokerHistory east = in(rig.east);
+        List<MessageId> copied = Stream.of("orders", "orders", "reused")
+                .map(topic -> MessageId.parse(
+                        east.send(topic, "copied " + east.bodies(topic).size() + " of " + topic)
+                                .msgId()))
+                .toList();
+        stopStandby(rig.east, rig.west);
+        TestCluster.sendBack(east.master(), "pullers", copied.get(0), 1);
+        // The first retry of this one fails too, which makes it a dead letter.
+        TestCluster.sendBack(east.master(), "pullers", copied.get(1), 1);
+        await().until(() -> east.bodies("%RETRY%pullers").size() == 2);
+        long retry = TestCluster.read(east.master(), "%RETRY%pullers", 0).get(1).physicalOffset();
+        TestCluster.sendBack(
+                east.master(), "pullers", new MessageId(copied.get(1).host(), retry), -1);
+        TestCluster.sendBack(east.master(), "pullers", copied.get(2), 1);
+        east.sendAndFail("orders", "lost", "pullers", 1);
+        east.send("reused", "of the old owner");
+        loseAndPromote(rig.east, rig.west);
+        assertThat(rig.ok("mirror recover broker-a")).contains("warning:", "No replica");
+        rig.ok("topic delete --yes reused");
+        rig.ok("topic create reused --queues 1");
+        startAsStandby(rig.east);
+
+        assertThat(rig.expect(1, "mirror recover broker-a --resend"))
+                .contains("[reused] were deleted", "Nothing was sent");
+        assertThat(rig.expect(1, "mirror recover broker-a --resend --skip-topic resued"))
+                .contains("no saved message has the topic");
+        assertThat(rig.ok("mirror recover broker-a --resend --skip-topic reused"))
+                .contains("Sent 3 messages.");
+
+        BrokerHistory west = in(rig.west);
+        await().untilAsserted(() -> assertThat(west.bodies("%RETRY%pullers")).containsExactly("copied 0 of orders"));
+        assertThat(west.bodies("%DLQ%pullers")).containsExactly("copied 1 of orders");
+        assertThat(west.bodies("orders")).containsExactly("copied 0 of orders", "copied 1 of orders", "lost");
+        assertThat(west.bodies("reused")).isEmpty();
     }
 
     @Test

@@ -55,17 +55,24 @@ final class RegionRig implements AutoCloseable {
 
     /** Starts a broker with the guide's keys, and this machine's addresses. */
     void start(ReplicaRig region, int machine, String... more) throws Exception {
+        region.start(machine, settingsOf(region, more));
+    }
+
+    /** The same without waiting for its controller. */
+    void launch(ReplicaRig region, int machine) throws Exception {
+        region.launch(machine, settingsOf(region));
+    }
+
+    private String[] settingsOf(ReplicaRig region, String... more) throws IOException {
         Stream<String> guide = blocks("Set up", "properties").get(region == east ? 0 : 1).stream()
                 .filter(line -> !line.startsWith("controllerAddr="));
-        region.start(
-                machine,
-                Stream.of(
-                                guide,
-                                Stream.of("namesrvAddr=" + nameServers, "haAllow=127.0.0.1"),
-                                settings.stream(),
-                                Stream.of(more))
-                        .flatMap(each -> each)
-                        .toArray(String[]::new));
+        return Stream.of(
+                        guide,
+                        Stream.of("namesrvAddr=" + nameServers, "haAllow=127.0.0.1"),
+                        settings.stream(),
+                        Stream.of(more))
+                .flatMap(each -> each)
+                .toArray(String[]::new);
     }
 
     void start(ReplicaRig region) throws Exception {

@@ -14,6 +14,7 @@ import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.grpc.internal.GrpcPort;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.route.ClusterInfo;
@@ -284,6 +285,13 @@ final class ReplicaRig implements AutoCloseable {
 
     String info(int machine, String key) {
         return broker(machine).runtime().stats().values().getOrDefault(key, "");
+    }
+
+    /** Opens a broker's gRPC port, and returns it. */
+    int serveGrpc(int machine) throws IOException {
+        int port = TestPorts.reserve();
+        GrpcPort.open(brokers.get(machine).core(), port);
+        return port;
     }
 
     /** What Prometheus would scrape. The broker needs {@code metricsPort=0}. */

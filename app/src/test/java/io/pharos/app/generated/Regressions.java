@@ -9,12 +9,14 @@ import io.pharos.app.generated.model.Topic;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.MachineSteps.RecoverSendBack;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.SendDelayed;
 import io.pharos.app.generated.step.ProducerSteps.SendHalf;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.ProducerSteps.SendTimed;
+import io.pharos.app.generated.step.PullSteps.Fail;
 import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.Step;
@@ -43,6 +45,12 @@ final class Regressions {
                     new SendSingly(QUEUE, 1),
                     new LoseMessages("audit", QUEUE, 2),
                     new SendSingly(QUEUE, 3)),
+            "a recovery brings back the retry of a message that the standby had",
+            program(
+                    Topology.TWO_REGIONS,
+                    new SendSingly(QUEUE, 1),
+                    new Pull("billing", 1, QUEUE, 1, true),
+                    new RecoverSendBack(new Fail("billing", 0, false))),
             "a group that starts at the end reads an added queue whole",
             program(
                     Topology.SINGLE,

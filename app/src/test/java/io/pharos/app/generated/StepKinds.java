@@ -24,6 +24,7 @@ import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.MoveMaster;
+import io.pharos.app.generated.step.MachineSteps.RecoverSendBack;
 import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
@@ -343,6 +344,13 @@ final class StepKinds {
                         .needs(Reading.class)
                         .showsIn(Sending.class, Reading.class)
                         .only(Topology.ELECTED, Topology.TWO_REGIONS),
+                kind(
+                                RecoverSendBack.class,
+                                1,
+                                dice -> new RecoverSendBack(new Fail(dice.group(), dice.age(), dice.flip())))
+                        .of(LOSSES)
+                        .needs(Pull.class)
+                        .only(Topology.TWO_REGIONS),
                 kind(StartBroker.class, 10, dice -> new StartBroker("b")).only(Topology.TWO_GROUPS),
                 kind(StopBroker.class, 2, dice -> new StopBroker("b"), UnregisterBroker.SPEC)
                         .only(Topology.TWO_GROUPS),

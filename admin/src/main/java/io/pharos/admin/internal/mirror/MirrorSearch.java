@@ -4,6 +4,8 @@ import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -59,7 +61,10 @@ public final class MirrorSearch {
             asked.requireComplete();
         }
         return new Partial<>(search.result(), asked.failures())
-                .plus(search.unknownGroups().stream()
+                .plus(search
+                        .unknownGroups(
+                                Roster.read(client, List.copyOf(asked.value().keySet())))
+                        .stream()
                         .filter(group -> wanted == null || wanted.equals(group.target()))
                         .toList());
     }
@@ -142,7 +147,7 @@ public final class MirrorSearch {
     }
 
     /** The groups whose replicas are all down or deny the request. Any other refusal means that it has no region. */
-    private List<Outcome> unknownGroups() {
+    private List<Outcome> unknownGroups(Roster roster) {
         Map<String, Outcome> unknown = new TreeMap<>();
         new TreeMap<>(failures)
                 .values()
@@ -153,6 +158,15 @@ public final class MirrorSearch {
                                 false,
                                 "no replica of " + failure.group + " could be read, so it is left out: "
                                         + failure.reason.getMessage())));
+        // A group without standbys is known only to the roster once its region is lost.
+        roster.missing(Scope.ALL)
+                .forEach(group -> unknown.putIfAbsent(
+                        group.name(),
+                        new Outcome(
+                                group.name(),
+                                false,
+                                "no replica of " + group.name() + " is registered, so it is left out")));
+        unknown.keySet().removeIf(roster::isRetired);
         statuses.values().forEach(status -> unknown.remove(status.report().group()));
         failures.values().stream()
                 .filter(failure -> failure.reason.kind() != AdminException.Kind.UNREACHABLE

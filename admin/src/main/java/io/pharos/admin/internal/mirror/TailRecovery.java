@@ -5,6 +5,7 @@ import io.pharos.admin.internal.message.Resender;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.message.BatchMembers;
 import io.pharos.protocol.internal.message.InnerBatch;
@@ -13,6 +14,7 @@ import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,11 +25,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The messages in the saved tails of a group's replicas. Several replicas save the same ones, which count once. */
@@ -45,9 +49,15 @@ public final class TailRecovery {
     private final AdminClient client;
     private final Mirror mirror;
     private final Set<String> skipped;
+    private final Set<String> skippedTopics;
 
     /** Two regions may have used one offset, but not in the same millisecond. */
     private record Position(long offset, long storeMillis) {}
+
+    private interface Visitor {
+        /** {@code deletedSince} has the topics that the active region has deleted since the record was lost. */
+        void accept(MessageRecord record, Set<String> deletedSince);
+    }
 
     /** The refused messages of a topic. */
     private record Refused(long messages, String firstReason) {
@@ -57,29 +67,54 @@ public final class TailRecovery {
     }
 
     public TailRecovery(AdminClient client, Mirror mirror) {
-        this(client, mirror, Set.of());
+        this(client, mirror, Set.of(), Set.of());
     }
 
-    /** Leaves out the messages with the {@code skipped} ids. */
-    public TailRecovery(AdminClient client, Mirror mirror, Set<String> skipped) {
+    /** Leaves out the messages with the {@code skipped} ids, and those of the {@code skippedTopics} with their retries. */
+    public TailRecovery(AdminClient client, Mirror mirror, Set<String> skipped, Set<String> skippedTopics) {
+        this.skippedTopics = skippedTopics;
         this.skipped = skipped;
         this.client = client;
         this.mirror = mirror;
     }
 
-    /** The number of messages by topic, and the first ones. */
-    public record Listing(long messages, SortedMap<String, Long> topics, List<StoredMessage> first) {}
+    /**
+     * The number of messages by topic, and the first ones.
+     *
+     * @param deletedTopics those with saved messages or retries that the active region has deleted since. Some may exist again
+     */
+    public record Listing(
+            long messages, SortedMap<String, Long> topics, List<StoredMessage> first, SortedSet<String> deletedTopics) {
+        /** Throws if messages would reach the new owner of a topic's name, or bring a deleted topic back. */
+        public void requireNoDeletedTopics() {
+            if (!deletedTopics.isEmpty()) {
+                throw AdminException.rejected(
+                        "the topics " + deletedTopics + " were deleted after the promotion. Leave their"
+                                + " messages out with --skip-topic, or add --force to send them to the new topics of these names."
+                                + " Nothing was sent");
+            }
+        }
+    }
 
     public Listing list(int limit) {
         SortedMap<String, Long> topics = new TreeMap<>();
         List<StoredMessage> first = new ArrayList<>();
-        forEach(record -> {
+        TreeSet<String> deleted = new TreeSet<>();
+        forEach((record, deletedSince) -> {
             topics.merge(topicOf(record), 1L, Long::sum);
+            ownersOf(record).filter(deletedSince::contains).forEach(deleted::add);
             if (first.size() < limit) {
                 first.add(StoredMessage.of(mirror.name(), record));
             }
         });
-        return new Listing(topics.values().stream().mapToLong(Long::longValue).sum(), topics, first);
+        return new Listing(topics.values().stream().mapToLong(Long::longValue).sum(), topics, first, deleted);
+    }
+
+    /** The topics whose deletion ends a message. A retry also belongs to the topic that it comes from. */
+    private static Stream<String> ownersOf(MessageRecord record) {
+        String topic = topicOf(record);
+        String origin = MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC);
+        return origin != null && topic.startsWith(Names.RETRY) ? Stream.of(topic, origin) : Stream.of(topic);
     }
 
     /**
@@ -96,10 +131,10 @@ public final class TailRecovery {
         missing.removeIf(topic -> topics.containsKey(topic) || Resender.groupOf(topic) != null);
         if (!missing.isEmpty()) {
             throw AdminException.rejected("the active region lacks the topics " + missing
-                    + "; create them, and run the command again. Nothing was sent");
+                    + "; create them, or leave their messages out with --skip-topic. Nothing was sent");
         }
         SortedMap<String, Refused> refused = new TreeMap<>();
-        forEach(record -> send(master, topics.get(topicOf(record)), record)
+        forEach((record, deletedSince) -> send(master, topics.get(topicOf(record)), record)
                 .ifPresent(reason -> refused.merge(topicOf(record), new Refused(1, reason), Refused::and)));
         if (!refused.isEmpty()) {
             long count = refused.values().stream().mapToLong(Refused::messages).sum();
@@ -166,47 +201,58 @@ public final class TailRecovery {
                         status.tails().forEach(tail -> client.call(address, new DeleteSavedTail(tail.name()))));
     }
 
-    /** Throws at the end if no message has one of the skipped ids. */
-    private void forEach(Consumer<MessageRecord> visitor) {
+    /** Throws at the end if no message has one of the skipped ids or topics. */
+    private void forEach(Visitor visitor) {
         Set<String> unknown = new TreeSet<>(skipped);
-        forEachSaved(record -> {
+        Set<String> unknownTopics = new TreeSet<>(skippedTopics);
+        forEachSaved((record, deletedSince) -> {
             String id = MessageProperties.get(record.properties(), MessageProperties.UNIQUE_KEY);
+            ownersOf(record).forEach(unknownTopics::remove);
             if (id != null && skipped.contains(id)) {
                 unknown.remove(id);
-            } else {
-                visitor.accept(record);
+            } else if (ownersOf(record).noneMatch(skippedTopics::contains)) {
+                visitor.accept(record, deletedSince);
             }
         });
+        requireNone("id", unknown);
+        requireNone("topic", unknownTopics);
+    }
+
+    private void requireNone(String kind, Set<String> unknown) {
         if (!unknown.isEmpty()) {
-            throw AdminException.rejected("no saved message has the id " + String.join(", ", unknown)
+            throw AdminException.rejected("no saved message has the " + kind + " " + String.join(", ", unknown)
                     + "; 'pharos mirror recover " + mirror.name() + "' lists them");
         }
     }
 
-    private void forEachSaved(Consumer<MessageRecord> visitor) {
+    private void forEachSaved(Visitor visitor) {
         Set<Position> seen = new HashSet<>();
         mirror.statuses()
                 .forEach((address, status) -> status.tails()
-                        .forEach(tail -> read(address, tail, record -> {
+                        .forEach(tail -> read(address, tail, (record, deletedSince) -> {
                             if (seen.add(new Position(record.physicalOffset(), record.storeMillis()))) {
-                                unpack(address, record, visitor);
+                                unpack(address, record, message -> visitor.accept(message, deletedSince));
                             }
                         })));
     }
 
-    private void read(String address, GetMirrorStatus.Tail tail, Consumer<MessageRecord> visitor) {
+    private void read(String address, GetMirrorStatus.Tail tail, Visitor visitor) {
+        Set<String> deletedSince = new HashSet<>();
         long position = 0;
         while (position < tail.bytes()) {
-            ByteBuffer page = client.call(address, new ReadSavedTail(tail.name(), position))
-                    .body()
-                    .slice();
+            Command response = client.call(address, new ReadSavedTail(tail.name(), position));
+            String deleted = response.ext().get(ReadSavedTail.DELETED_TOPICS);
+            if (deleted != null) {
+                deletedSince.addAll(List.of(deleted.split(",", -1)));
+            }
+            ByteBuffer page = response.body().slice();
             int at = 0;
             do {
                 MessageRecord record = MessageRecord.at(page, at, page.limit());
                 if (record == null || !record.bodyIsIntact()) {
                     throw corrupt(address, "byte " + (position + at) + " of " + tail.name());
                 }
-                visitor.accept(record);
+                visitor.accept(record, deletedSince);
                 at += record.size();
             } while (at < page.limit());
             position += at;

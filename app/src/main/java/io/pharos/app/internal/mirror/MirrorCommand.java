@@ -29,11 +29,11 @@ import picocli.CommandLine.Parameters;
             MirrorCommand.Remove.class
         })
 public final class MirrorCommand extends CommandGroup {
-    /** The mirrored groups, or the one with a name. Throws if there is none. */
-    static List<Mirror> find(AdminClient client, @Nullable String broker, Output output) {
+    /** The mirrored groups, or the one with a name. Throws if there is none. The failures are the groups that were missed. */
+    static Partial<List<Mirror>> find(AdminClient client, @Nullable String broker, Output output) {
         Partial<List<Mirror>> all = MirrorSearch.everywhere(client, broker);
         warn(all, output);
-        return select(all.value(), broker);
+        return all.map(groups -> select(groups, broker)).ignoring(client.nameServers());
     }
 
     static void warn(Partial<List<Mirror>> found, Output output) {

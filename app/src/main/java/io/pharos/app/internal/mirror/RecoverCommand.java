@@ -40,6 +40,18 @@ final class RecoverCommand extends DestructiveCommand {
             description = "Leaves out the messages with these ids, such as timed ones whose recall was refused.")
     private Set<String> skipped = new HashSet<>();
 
+    @Option(
+            names = "--skip-topic",
+            paramLabel = "TOPIC",
+            split = ",",
+            description = "Leaves out the messages and retries of these topics.")
+    private Set<String> skippedTopics = new HashSet<>();
+
+    @Option(
+            names = "--force",
+            description = "Also sends to topics that were deleted and created again after the promotion.")
+    private boolean force;
+
     @Option(names = "--limit", paramLabel = "COUNT", description = "How many messages to show. Default: 20.")
     private int limit = 20;
 
@@ -48,10 +60,11 @@ final class RecoverCommand extends DestructiveCommand {
         if ((resend && discard) || limit < 0) {
             throw usage(limit < 0 ? "--limit must be 0 or more" : "give either --resend or --discard");
         }
-        if (discard && !skipped.isEmpty()) {
-            throw usage("--discard deletes all saved messages; give --skip with --resend");
+        boolean skips = !skipped.isEmpty() || !skippedTopics.isEmpty();
+        if (discard && skips) {
+            throw usage("--discard deletes all saved messages; give --skip and --skip-topic with --resend");
         }
-        Mirror mirror = MirrorCommand.find(admin(), broker, output()).get(0);
+        Mirror mirror = MirrorCommand.find(admin(), broker, output()).value().get(0);
         mirror.statuses().forEach((address, status) -> {
             if (status.role() == GetMirrorStatus.Role.STANDBY
                     && !status.problem().isEmpty()) {
@@ -59,13 +72,22 @@ final class RecoverCommand extends DestructiveCommand {
             }
         });
         mirror.failures().keySet().forEach(address -> warnOfMore(address, "does not respond"));
-        TailRecovery recovery = new TailRecovery(admin(), mirror, skipped);
+        if (mirror.failures().isEmpty()
+                && mirror.statuses().values().stream()
+                        .allMatch(status -> mirror.isActive(status.report().region()))) {
+            output().notice(
+                            "warning: no replica of the other region was found; they save their messages when they return");
+        }
+        TailRecovery recovery = new TailRecovery(admin(), mirror, skipped, skippedTopics);
         TailRecovery.Listing listing = recovery.list(resend || discard ? 0 : limit);
         if (!output().isJson()) {
             print(listing);
         }
-        if ((listing.messages() > 0 || !skipped.isEmpty()) && (resend || discard)) {
+        if ((listing.messages() > 0 || skips) && (resend || discard)) {
             if (resend) {
+                if (!force) {
+                    listing.requireNoDeletedTopics();
+                }
                 recovery.resend(listing);
             } else {
                 confirm("discard " + listing.messages() + " messages of " + broker);

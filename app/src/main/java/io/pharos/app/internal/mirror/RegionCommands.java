@@ -1,5 +1,6 @@
 package io.pharos.app.internal.mirror;
 
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.Promotion;
 import io.pharos.admin.internal.mirror.RegionChanges;
@@ -14,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,6 +44,16 @@ final class RegionCommands {
         Duration wait = Duration.ofMinutes(1);
     }
 
+    /** A script that stops the old region next must not take a missed group for a moved one. */
+    private static boolean isComplete(Partial<List<Mirror>> found, Output output) {
+        found.failures()
+                .forEach(missed ->
+                        output.notice("incomplete, " + missed.target() + " was left out; start its brokers and"
+                                + " run the command again, or go on without it: 'pharos broker remove "
+                                + missed.target() + "'"));
+        return found.failures().isEmpty();
+    }
+
     private static void print(Output output, RegionChanges.Result result) {
         output.line("Region " + result.region() + (result.changed() ? " is now" : " was already") + " active for "
                 + result.broker() + ". Its master is " + result.master() + ", in epoch " + result.epoch() + ".");
@@ -65,8 +78,12 @@ final class RegionCommands {
         @Override
         protected int run() throws InterruptedException {
             RegionChanges changes = new RegionChanges(admin(), selection.wait);
-            List<Mirror> groups = MirrorCommand.find(admin(), selection.broker, output());
+            Partial<List<Mirror>> found = MirrorCommand.find(admin(), selection.broker, output());
+            List<Mirror> groups = found.value();
             groups.forEach(group -> changes.checkSwitch(group, region));
+            if (selection.broker == null) {
+                warnOfUnmirrored(found);
+            }
             List<RegionChanges.Result> results = new ArrayList<>();
             for (Mirror group : groups) {
                 if (selection.dryRun) {
@@ -81,7 +98,15 @@ final class RegionCommands {
             if (output().isJson()) {
                 output().json(Map.of("switched", results));
             }
-            return DONE;
+            return isComplete(found, output()) ? DONE : FAILED;
+        }
+
+        private void warnOfUnmirrored(Partial<List<Mirror>> found) {
+            Set<String> others = new TreeSet<>(Roster.read(admin()).registered());
+            found.value().forEach(group -> others.remove(group.name()));
+            found.failures().forEach(missed -> others.remove(missed.target()));
+            others.forEach(
+                    name -> output().notice("warning: " + name + " has no mirrorRegion, so it stays where it is"));
         }
     }
 
@@ -104,7 +129,8 @@ final class RegionCommands {
 
         @Override
         protected int run() throws IOException {
-            List<Mirror> groups = MirrorCommand.find(admin(), selection.broker, output());
+            Partial<List<Mirror>> found = MirrorCommand.find(admin(), selection.broker, output());
+            List<Mirror> groups = found.value();
             List<Promotion> previews = Promotion.previewAll(groups, region, force);
             previews.forEach(this::show);
             previews.stream()
@@ -128,7 +154,7 @@ final class RegionCommands {
             if (output().isJson()) {
                 output().json(new TreeMap<>(Map.of("previews", previews, "promoted", results)));
             }
-            return selection.dryRun || results.size() == groups.size() ? DONE : FAILED;
+            return isComplete(found, output()) && (selection.dryRun || results.size() == groups.size()) ? DONE : FAILED;
         }
 
         private static RegionChanges.Result promote(RegionChanges changes, Mirror group, Promotion preview) {

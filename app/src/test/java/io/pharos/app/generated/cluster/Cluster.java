@@ -127,6 +127,11 @@ public abstract class Cluster implements AutoCloseable {
         throw new UnsupportedOperationException("this topology loses nothing");
     }
 
+    /** Sends again what the last {@link #losing} has lost, as {@code pharos mirror recover --resend} does. */
+    public void recover() {
+        throw new UnsupportedOperationException("this topology saves nothing");
+    }
+
     /** Whether the disaster of {@link #losing} ends with the promotion of another region. */
     public boolean hasStandby() {
         return false;

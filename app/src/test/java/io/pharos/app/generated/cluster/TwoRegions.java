@@ -4,6 +4,7 @@ import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.Promotion;
 import io.pharos.admin.internal.mirror.RegionChanges;
+import io.pharos.admin.internal.mirror.TailRecovery;
 import io.pharos.admin.internal.rpc.AdminException;
 import java.util.List;
 
@@ -75,11 +76,23 @@ final class TwoRegions extends Cluster {
         awaitServing("a");
     }
 
+    private TailRecovery savedMessages() {
+        return new TailRecovery(
+                admin(), MirrorSearch.everywhere(admin()).value().get(0));
+    }
+
+    @Override
+    public void recover() {
+        TailRecovery saved = savedMessages();
+        saved.resend(saved.list(0));
+    }
+
     /** The standby is cut off, the active region fails, the standby is promoted, and the failed region returns. */
     @Override
     public void losing(String broker, Runnable action) {
         Node master = master(broker);
         Node standby = standby();
+        savedMessages().delete();
         awaitReplicated();
         standby.stop();
         action.run();

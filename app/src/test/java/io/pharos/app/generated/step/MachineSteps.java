@@ -114,6 +114,31 @@ public final class MachineSteps {
         }
     }
 
+    /** A promotion loses a send-back of a message that the standby has. The consumer keeps running. */
+    public record RecoverSendBack(PullSteps.Fail fail) implements Step {
+        @Override
+        public String sentence() {
+            return fail.sentence() + ", a promotion loses that, and the operator resends the saved messages";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return fail.isPossible(world) && world.model.groups().stream().noneMatch(Group::hasUnacknowledged);
+        }
+
+        @Override
+        public void run(World world) {
+            String broker = world.cluster.brokers().get(0);
+            world.settle();
+            if (world.cluster.has(Settings.TIER)) {
+                world.cluster.upload(broker);
+            }
+            world.cluster.losing(broker, () -> fail.run(world));
+            world.reconnect();
+            world.cluster.recover();
+        }
+    }
+
     /**
      * A power failure, a forced election or the promotion of a standby loses messages that a running consumer has read.
      *

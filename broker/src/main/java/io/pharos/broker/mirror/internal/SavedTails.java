@@ -4,6 +4,7 @@ import io.pharos.base.FileOps;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.json.Json;
 import io.pharos.store.internal.replica.ReplicaLog;
@@ -17,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SavedTails {
     private static final Logger LOG = LoggerFactory.getLogger(SavedTails.class);
-    private static final String NAME = "\\d{1,19}-\\d{1,19}";
+    private static final String NAME = "\\d{1,18}-\\d{1,18}";
     private static final int PAGE_BYTES = 1 << 20;
 
     private final ReplicaLog log;
@@ -40,6 +42,9 @@ public final class SavedTails {
 
     /** Durably saves the messages from an offset to the log's end. Writes no file if there are none. */
     public void save(long epoch, long from) throws IOException {
+        if (list().stream().anyMatch(tail -> covers(tail.name(), epoch, from))) {
+            return;
+        }
         Path file = directory.resolve(epoch + "-" + from);
         Path partial = directory.resolve("partial");
         Files.createDirectories(directory);
@@ -60,6 +65,25 @@ public final class SavedTails {
         } finally {
             Files.deleteIfExists(partial);
         }
+    }
+
+    /** Whether a file was saved before a truncation that a crash has interrupted. The log then has only its first part. */
+    private static boolean covers(String name, long epoch, long from) {
+        long saved = Long.parseLong(name.substring(0, name.indexOf('-')));
+        return startOf(name) == from && saved >= epoch && ActiveRegion.termOf(saved) == ActiveRegion.termOf(epoch);
+    }
+
+    private static long startOf(String name) {
+        return Long.parseLong(name.substring(name.indexOf('-') + 1));
+    }
+
+    /** The topics that the active region has deleted since its log and a tail diverged. Some may exist again. */
+    public List<String> deletedSince(String name) {
+        long from = startOf(checked(name));
+        return log.deletedTopics().entrySet().stream()
+                .filter(deletion -> deletion.getValue() > from)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private long write(Path file, long from) throws IOException {
@@ -135,11 +159,15 @@ public final class SavedTails {
     }
 
     private Path fileOf(String name) {
+        return directory.resolve(checked(name));
+    }
+
+    private static String checked(String name) {
         if (!name.matches(NAME)) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     Quoted.bounded(name) + " is not the name of a saved tail; 'pharos mirror status' lists them");
         }
-        return directory.resolve(name);
+        return name;
     }
 }

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * Selects the records of a log's tail that only their producers could bring back. The promoted region has the sources of
- * all others, so it repeats those deliveries, retries and transaction checks by itself.
+ * Selects the records of a log's tail that only their producers or consumers could bring back. The promoted region has the
+ * sources of all others, so it repeats those deliveries and transaction checks by itself.
  */
 final class UnsentMessages {
     private static final String SYSTEM_PREFIX = "rmq_sys_";
@@ -35,9 +35,12 @@ final class UnsentMessages {
     /** The log offsets of the timed messages that the tail recalls, or hands over to another broker. */
     private final Set<Long> removedTimers = new HashSet<>();
 
+    private final Set<Long> lostRetries;
+
     /** Reads the decisions in the tail that starts at an offset. */
     UnsentMessages(ReplicaLog log, long from) throws IOException {
         this.from = from;
+        lostRetries = LostRetries.in(log, from);
         log.scan(from, log.end(), record -> {
             if (record.topic().equals(TransactionFormat.OP_TOPIC)) {
                 LongStream.of(HalfMessages.endedOffsets(record)).forEach(rolledBack::add);
@@ -54,6 +57,9 @@ final class UnsentMessages {
     }
 
     boolean includes(MessageRecord record) {
+        if (lostRetries.contains(record.physicalOffset())) {
+            return true;
+        }
         String topic = record.topic();
         long mark = record.preparedOffset();
         if (COPIES.stream().anyMatch(origin -> origin.source(mark) >= 0) || (isCommit(record) && mark < from)) {

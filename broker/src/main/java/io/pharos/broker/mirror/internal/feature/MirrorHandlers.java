@@ -12,6 +12,7 @@ import io.pharos.broker.replication.internal.ReplicationStatus;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -35,6 +36,7 @@ import io.pharos.server.access.Who;
 import io.pharos.store.StoreRefused;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Objects;
@@ -70,11 +72,7 @@ final class MirrorHandlers {
                 .on(pool, GetMirrorStatus.SPEC, (request, exchange) -> status())
                 .onEventLoop(SwitchRegion.SPEC, this::switchRegion)
                 .onEventLoop(RemoveStandby.SPEC, this::removeStandby)
-                .on(
-                        pool,
-                        ReadSavedTail.SPEC,
-                        Handler.answering((request, exchange) ->
-                                onDisk(() -> Reply.ok(mirror.tails.read(request.name(), request.position())))))
+                .on(pool, ReadSavedTail.SPEC, Handler.answering((request, exchange) -> onDisk(() -> readTail(request))))
                 .on(pool, DeleteSavedTail.SPEC, Handler.answering(this::deleteTail));
     }
 
@@ -189,6 +187,16 @@ final class MirrorHandlers {
         } catch (StoreRefused refused) {
             throw StoreResponses.of(refused);
         }
+    }
+
+    private Reply readTail(ReadSavedTail request) throws IOException {
+        byte[] records = mirror.tails.read(request.name(), request.position());
+        List<String> deleted = request.position() == 0 ? mirror.tails.deletedSince(request.name()) : List.of();
+        return new Reply(
+                ResponseCode.SUCCESS,
+                null,
+                ExtFields.of(ReadSavedTail.DELETED_TOPICS, String.join(",", deleted)),
+                ByteBuffer.wrap(records));
     }
 
     private Reply deleteTail(DeleteSavedTail request, Exchange exchange) {
