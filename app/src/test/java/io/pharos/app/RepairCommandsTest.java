@@ -8,7 +8,10 @@ import io.pharos.admin.AdminFailure;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.Plan;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.MessageSkip;
+import io.pharos.admin.internal.message.DeadLetterDrop;
 import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
@@ -147,6 +150,26 @@ class RepairCommandsTest {
         });
 
         assertThat(a.ranges("reborn", 1).get(0).countFrom(0)).isEqualTo(3);
+    }
+
+    @Test
+    void skipAndDropLeaveOtherMessagesAtThePreviewedOffsets() {
+        cluster.ok("topic create renewed -q 1 -b a");
+        commit(a, "renewer", "renewed", 0);
+        TestCluster.sendBack(a, "renewer", TestCluster.send(a, "renewed", "m", "UNIQ_KEY=old"), -1);
+        MessageSkip skip = new MessageSkip(a.client(), Scope.ALL, new GroupTopic("renewer", "renewed"), 0, null);
+        DeadLetterDrop drop = new DeadLetterDrop(a.client(), "renewer", List.of("old"));
+        cluster.ok("topic delete renewed -y");
+        cluster.ok("topic delete %DLQ%renewer -y");
+        cluster.ok("topic create renewed -q 1 -b a");
+        commit(a, "renewer", "renewed", 0);
+        TestCluster.sendBack(a, "renewer", TestCluster.send(a, "renewed", "m", "UNIQ_KEY=new"), -1);
+
+        assertThat(skip.apply()).singleElement().asString().contains("nothing was skipped");
+        assertThat(drop.apply()).singleElement().asString().contains("nothing was dropped");
+
+        assertLag("renewer", 1);
+        assertThat(cluster.ok("dlq list")).contains("renewer a 1 1");
     }
 
     @Test

@@ -263,7 +263,7 @@ public final class TierBenchmark implements Callable<Integer> {
             TierLoad.createTopics(pharos, names, ProduceTarget.QUEUES);
             TierLoad.interleave(names, messages, SMALL_BYTES, pharos::sender);
             print(
-                    "bytes: per message, second tier",
+                    "bytes: per message, tiered storage",
                     (double) requireNonNull(TierLoad.awaitUploaded(pharos).tier())
                                     .storedBytes()
                             / messages);

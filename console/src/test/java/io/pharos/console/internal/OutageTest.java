@@ -57,6 +57,25 @@ class OutageTest {
     }
 
     @Test
+    void repairsLeaveATopicThatWasRecreatedAfterTheirPreview() throws Exception {
+        String topicId = api.get("/topics/orders/purge").get("topicId").asText();
+        api.expect(200, "DELETE", "/topics/orders", "");
+        cluster.createTopic("orders", 1);
+        TestCluster.send(first, "orders", "new");
+        TestCluster.commit(first, "billing", "orders", 0);
+
+        api.expect(409, "POST", "/topics/orders/purge", "{'previewed':{'a':[1],'b':[1]},'topicId':'" + topicId + "'}");
+        api.expect(
+                409,
+                "POST",
+                "/groups/billing/skip",
+                "{'topic':'orders','broker':'a','queueId':0,'offset':0,'id':'old'}");
+
+        assertThat(first.ranges("orders", 1).get(0).countFrom(0)).isEqualTo(1);
+        assertThat(first.offsets().get("billing", "orders", 0)).isZero();
+    }
+
+    @Test
     void deadGroupIsNamedAndMakesTheTotalLagUnknown() throws Exception {
         cluster.stopBroker("b");
         await().atMost(TestCluster.TIMEOUT)

@@ -33,9 +33,12 @@ public final class MessageSkip implements Repair {
         broker = Scope.requireOne(new TopicAdmin(client).requireOnAllBrokers(scope, target.topic()));
         SkipMessage dryRun = new SkipMessage(
                 target.group(), target.topic(), queueId, requireNonNullElse(offset, SkipMessage.OLDEST), true);
-        message = AdminClient.decode(
-                broker.name(), broker.callExtension(dryRun, JOB).ext(), SkipMessage.Skipped::from);
+        message = send(dryRun);
         request = new SkipMessage(target.group(), target.topic(), queueId, message.offset(), false);
+    }
+
+    private SkipMessage.Skipped send(SkipMessage skip) {
+        return AdminClient.decode(broker.name(), broker.callExtension(skip, JOB).ext(), SkipMessage.Skipped::from);
     }
 
     public SkipMessage.Skipped message() {
@@ -54,10 +57,16 @@ public final class MessageSkip implements Repair {
                 message.id()));
     }
 
-    /** Fails if the group has meanwhile consumed the previewed message. */
+    /** Fails if the group has meanwhile consumed the previewed message, or its topic was recreated. */
     @Override
     public List<Outcome> apply() {
         return broker.client().apply(List.of(broker), same -> {
+            SkipMessage dryRun =
+                    new SkipMessage(request.group(), request.topic(), request.queueId(), request.offset(), true);
+            if (!send(dryRun).id().equals(message.id())) {
+                throw AdminException.rejected(
+                        "the offset has another message than in the preview; nothing was skipped");
+            }
             broker.callExtension(request, JOB);
             return "offset " + message.offset() + " skipped and kept as dead letter " + message.id();
         });

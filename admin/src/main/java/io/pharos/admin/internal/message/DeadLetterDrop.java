@@ -14,6 +14,7 @@ import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.message.MessageRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ public final class DeadLetterDrop implements Repair {
 
     private final AdminClient client;
     private final String group;
+    private final Set<String> wanted;
     private final Map<BrokerClient, List<Effect>> letters = new LinkedHashMap<>();
 
     /** Plans to drop the pending dead letters with these unique keys or offset ids. Throws unless each names one. */
@@ -38,10 +40,10 @@ public final class DeadLetterDrop implements Repair {
             throw AdminException.invalid("give from 1 to " + DropDeadLetters.MAX_OFFSETS + " message ids");
         }
         new DeadLetters(client).requireGroup(group);
-        Set<String> wanted = Set.copyOf(ids);
+        wanted = Set.copyOf(ids);
         Set<String> found = ConcurrentHashMap.newKeySet();
         Partial<Map<BrokerClient, List<Effect>>> matches =
-                new Discovery(client).query(Scope.ALL, broker -> find(broker, wanted, found));
+                new Discovery(client).query(Scope.ALL, broker -> find(broker, found));
         for (String id : ids) {
             if (!found.contains(id)) {
                 matches.requireComplete();
@@ -57,7 +59,7 @@ public final class DeadLetterDrop implements Repair {
         });
     }
 
-    private List<Effect> find(BrokerClient broker, Set<String> wanted, Set<String> found) {
+    private List<Effect> find(BrokerClient broker, Set<String> found) {
         List<Effect> effects = new ArrayList<>();
         for (QueueCursor cursor : new DeadLetters(client).cursors(broker, group, false)) {
             while (cursor.hasNext()) {
@@ -92,6 +94,10 @@ public final class DeadLetterDrop implements Repair {
     public List<Outcome> apply() {
         return client.apply(letters.keySet(), broker -> {
             List<Effect> effects = requireNonNull(letters.get(broker));
+            // The group's dead letter topic may have been deleted and filled again.
+            if (!Set.copyOf(find(broker, new HashSet<>())).containsAll(effects)) {
+                throw AdminException.rejected("the dead letters have changed since the preview; nothing was dropped");
+            }
             for (int first = 0; first < effects.size(); first += DropDeadLetters.MAX_OFFSETS) {
                 effects.subList(first, Math.min(effects.size(), first + DropDeadLetters.MAX_OFFSETS)).stream()
                         .collect(Collectors.groupingBy(

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,11 @@ public final class TopicPurge implements Repair {
                         ext -> new FieldReader(PurgeTopic.SPEC.name(), ext)
                                 .number(PurgeTopic.BEGUN, Long.MIN_VALUE, Long.MAX_VALUE)));
         return AdminClient.decode(broker.name(), response.body(), PurgeTopic::decodeCuts);
+    }
+
+    /** An opaque text that changes when the topic is deleted and created again. */
+    public String topicId() {
+        return new TreeMap<>(begun).toString();
     }
 
     @Override

@@ -8,11 +8,13 @@ import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.TopicForgetting;
 import io.pharos.admin.internal.message.DeadLetterDrop;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Purges topics, skips messages, drops dead letters, and makes groups forget topics. A GET previews what a POST does. */
@@ -25,9 +27,13 @@ final class RepairApi {
 
     void register(Routes routes) {
         String purge = "/api/topics/{topic}/purge";
-        routes.read(purge, input -> preview(purge(input.allow("cluster", "before"))));
+        routes.read(purge, input -> {
+            TopicPurge plan = purge(input.allow("cluster", "before"));
+            return Map.of("preview", plan.preview(), "topicId", plan.topicId(), "failures", List.of());
+        });
         routes.change(HandlerType.POST, purge, input -> {
-            TopicPurge plan = purge(input.allow("cluster", "before", "previewed"));
+            TopicPurge plan = purge(input.allow("cluster", "before", "previewed", "topicId"));
+            requireSame(input, "topicId", plan.topicId());
             return input.has("previewed") ? plan.applyWithin(input.offsets("previewed")) : plan.apply();
         });
         String skip = "/api/groups/{group}/skip";
@@ -35,7 +41,9 @@ final class RepairApi {
         routes.change(HandlerType.POST, skip, input -> {
             // Without it, a repeated request would skip the next message too.
             input.required("offset");
-            return skip(input).apply();
+            MessageSkip plan = skip(input);
+            requireSame(input, "id", plan.message().id());
+            return plan.apply();
         });
         register(routes, "/api/groups/{group}/forget", this::forget);
         register(routes, "/api/groups/{group}/dead-letters/drop", this::drop);
@@ -44,6 +52,13 @@ final class RepairApi {
     private static void register(Routes routes, String path, Function<Input, Repair> planner) {
         routes.read(path, input -> preview(planner.apply(input)));
         routes.change(HandlerType.POST, path, input -> planner.apply(input).apply());
+    }
+
+    /** In a recreated topic, the offsets of a preview belong to other messages. */
+    private static void requireSame(Input input, String name, String current) {
+        if (input.has(name) && !input.required(name).equals(current)) {
+            throw AdminException.rejected("the topic has changed since the preview; check the new preview");
+        }
     }
 
     private static Object preview(Repair repair) {
@@ -62,8 +77,8 @@ final class RepairApi {
         return new TopicPurge(writer, wholeCluster(input), input.path("topic"), input.time("before"));
     }
 
-    private Repair skip(Input input) {
-        input.allow("topic", "broker", "queueId", "offset").required("queueId");
+    private MessageSkip skip(Input input) {
+        input.allow("topic", "broker", "queueId", "offset", "id").required("queueId");
         return new MessageSkip(
                 writer,
                 new Scope(null, input.list("broker")),

@@ -49,11 +49,11 @@ function effectTable(effects) {
  * @param {RepairProps} props
  */
 function Repair({ title, target, fields, summary, confirm, done, onInput, onClose, children }) {
-    /** @type {Resource<{preview: Api.Effect[]}>} */
+    /** @type {Resource<{preview: Api.Effect[], topicId?: string}>} */
     const { data, error } = useResource(withQuery(target, fields), { intervalMillis: 0 });
     /** @param {FormValues} values */
     const onSubmit = async (values) => {
-        await change("POST", target, { ...fields, ...confirm?.(data?.preview ?? [], values) });
+        await change("POST", target, { ...fields, topicId: data?.topicId, ...confirm?.(data?.preview ?? [], values) });
         toast(done);
     };
     const preview = data && [
@@ -149,7 +149,7 @@ export const skipAction = (group, { topic, broker, queueId }) =>
                 target: path`/groups/${group}/skip`,
                 fields: { topic, broker, queueId: String(queueId) },
                 summary: () => t("This message becomes a dead letter. Later ones that were already pulled may repeat."),
-                confirm: (effects) => ({ offset: effects[0]?.from }),
+                confirm: (effects) => ({ offset: effects[0]?.from, id: effects[0]?.id }),
                 done: t("Skipped the message"),
                 onClose,
             }),
