@@ -26,7 +26,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -143,6 +145,75 @@ class ListenerControlTest extends ClusterFixture {
         await().until(() -> cluster.offset(group, topic) == 2);
     }
 
+    /** A transactional listener acknowledges before its commit, which can still fail or hang. */
+    @ParameterizedTest
+    @EnumSource
+    void failureDuringTheCallOverridesItsAcknowledgment(Kind kind) {
+        send(topic, 0, 3);
+        ConsumerBuilder builder = builder(client, kind).listenerTimeout(Duration.ofMillis(500));
+        AcknowledgingListener listener = (messages, acknowledgment) -> {
+            String name = nameOf(messages.get(0));
+            calls.add(name);
+            acknowledgment.acknowledge();
+            switch (name) {
+                case "0/0" -> throw new IOException("the commit has failed");
+                case "1/0" -> acknowledgment.nack(new IOException("the commit has failed"));
+                case "2/0" -> new CountDownLatch(1).await();
+                default -> {}
+            }
+        };
+
+        PushConsumer unused =
+                kind.isOrdered() ? builder.listenManuallyInOrder(1, listener) : builder.listenManually(1, listener);
+
+        await().untilAsserted(() -> assertThat(calls).contains("0/1", "1/1", "2/1"));
+    }
+
+    @Test
+    void listenerThreadHasTheApplicationsClassLoaderWhicheverThreadAcknowledges() throws InterruptedException {
+        List<ClassLoader> loaders = new CopyOnWriteArrayList<>();
+        send(topic, 0, 1);
+        PushConsumer unused = builder(client, Kind.POP)
+                .threads(2)
+                .errorHandler((message, failure) -> {
+                    loaders.add(Thread.currentThread().getContextClassLoader());
+                    return Action.SKIP;
+                })
+                .listenManually(1, (messages, acknowledgment) -> open.put("0", acknowledgment));
+        Acknowledgment acknowledgment = awaitCall("0");
+        await().until(() -> listenerThreads().allMatch(thread -> thread.getState() == Thread.State.WAITING));
+
+        Thread foreign = new Thread(() -> acknowledgment.nack(new IOException("later")));
+        foreign.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        foreign.start();
+        foreign.join();
+
+        await().until(() -> !loaders.isEmpty());
+        assertThat(loaders).containsExactly(Thread.currentThread().getContextClassLoader());
+    }
+
+    private Stream<Thread> listenerThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("pharos-listener-" + group));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PULL", "POP"})
+    void callThatCloseInterruptsDoesNotReachTheErrorHandler(Kind kind) {
+        send(topic, 0, 1);
+        ConsumerBuilder builder = builder(client, kind).closeTimeout(SOON).errorHandler((message, failure) -> {
+            calls.add("handler");
+            return Action.SKIP;
+        });
+        PushConsumer consumer = listen(builder, kind, message -> new CountDownLatch(1).await());
+        await().until(() -> !calls.isEmpty());
+
+        consumer.close();
+
+        await().until(() -> listenerThreads().findAny().isEmpty());
+        assertThat(calls).containsExactly("0/0");
+    }
+
     @Test
     void closeWaitsForAnOpenAcknowledgment() {
         send(topic, 0, 1);
@@ -192,6 +263,8 @@ class ListenerControlTest extends ClusterFixture {
         } finally {
             stuck.release();
         }
+        // The additional thread would otherwise exceed the listener's concurrency.
+        await().atMost(Duration.ofSeconds(50)).until(() -> listenerThreads().count() == 1);
     }
 
     @ParameterizedTest

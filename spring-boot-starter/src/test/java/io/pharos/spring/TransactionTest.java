@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.client.consumer.Acknowledgment;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.transaction.SavepointManager;
@@ -180,5 +182,32 @@ class TransactionTest extends StarterFixture {
             PHAROS.advance(Duration.ofSeconds(10));
             return instance.checked.contains(body);
         });
+    }
+
+    /** As an {@code @Async @Transactional} method whose first transaction fails after the acknowledgment. */
+    static class Archive {
+        final List<Integer> retries = new CopyOnWriteArrayList<>();
+
+        @PharosListener(topics = "${topic}", group = "${group}", ordered = true)
+        void on(ReceivedMessage message, Acknowledgment acknowledgment) {
+            retries.add(message.retries());
+            new Thread(() -> new TransactionTemplate(new Database()).executeWithoutResult(status -> {
+                        acknowledgment.acknowledge();
+                        if (message.text().equals("a") && message.retries() == 0) {
+                            status.setRollbackOnly();
+                        }
+                    }))
+                    .start();
+        }
+    }
+
+    @Test
+    void acknowledgmentInATransactionCountsOnlyIfThatCommits() {
+        send("a", "b");
+
+        application
+                .withBean(Archive.class)
+                .run(context -> await().untilAsserted(() ->
+                        assertThat(context.getBean(Archive.class).retries).containsExactly(0, 1, 0)));
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 @FunctionalInterface
 public interface AcknowledgingListener {
     /**
-     * Returning does not acknowledge the messages. Throwing fails them, unless they have been acknowledged.
+     * Returning does not acknowledge the messages. Throwing fails them, even after an acknowledgment.
      *
      * @param messages unmodifiable, and never empty
      */

@@ -116,8 +116,9 @@ final class ListenerCalls {
             Throwable outcome;
             synchronized (this) {
                 thread = null;
-                if (!settled && (thrown != null || !spec.isManual())) {
-                    settled = true;
+                settled |= thrown != null || !spec.isManual();
+                // Also after an acknowledgment, because a transaction around the listener commits only as it returns.
+                if (failure == null) {
                     failure = thrown;
                 }
                 outcome = failure;
@@ -128,13 +129,6 @@ final class ListenerCalls {
             // Trace scopes are nested, so they end in reverse order.
             for (int i = observed.length - 1; i >= 0; i--) {
                 observed[i].ended(thrown != null ? thrown : outcome);
-            }
-            if (thrown != null && outcome == null && failures.allows()) {
-                LOG.warn(
-                        "listener failed after its acknowledgment group=[{}] message=[{}]",
-                        settings.group(),
-                        this,
-                        thrown);
             }
             return isReady;
         }
@@ -157,7 +151,7 @@ final class ListenerCalls {
 
         private void settle(@Nullable Throwable cause) {
             synchronized (this) {
-                if (settled) {
+                if (reported || failure != null) {
                     return;
                 }
                 settled = true;
@@ -174,7 +168,7 @@ final class ListenerCalls {
                 if (reported || failedByClient) {
                     return;
                 }
-                if (!settled) {
+                if (failure == null) {
                     failure = new TimeoutException(
                             thread != null
                                     ? "the listener timed out"
@@ -228,7 +222,8 @@ final class ListenerCalls {
                         first.retries(),
                         cause);
             }
-            return failedByClient || messages.size() > 1
+            // After a close, the message is delivered again whatever the handler decides.
+            return failedByClient || closed || messages.size() > 1
                     ? Failure.retry(cause)
                     : new Failure(cause, decide(first, cause));
         }

@@ -89,21 +89,23 @@ final class PopWorkers {
         window = new PrefetchWindow(invisibleTime, prefetchBytes, clock.monotonicNanos());
         String group = client.namespace().unwrap(settings.group());
         AtomicInteger started = new AtomicInteger();
-        pool = new ThreadPoolExecutor(
-                threads, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(
-                            () -> {
-                                poolThreads.add(Thread.currentThread());
-                                try {
-                                    task.run();
-                                } finally {
-                                    poolThreads.remove(Thread.currentThread());
-                                }
-                            },
-                            "pharos-listener-" + group + "-" + started.getAndIncrement());
-                    thread.setDaemon(false);
-                    return thread;
-                });
+        // A new thread would otherwise inherit the class loader of whichever thread has acknowledged a message.
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        pool = new ThreadPoolExecutor(threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+            Thread thread = new Thread(
+                    () -> {
+                        poolThreads.add(Thread.currentThread());
+                        try {
+                            task.run();
+                        } finally {
+                            poolThreads.remove(Thread.currentThread());
+                        }
+                    },
+                    "pharos-listener-" + group + "-" + started.getAndIncrement());
+            thread.setDaemon(false);
+            thread.setContextClassLoader(loader);
+            return thread;
+        });
     }
 
     /** Waits until the next pop may begin, and returns the number of messages for it; 0 after a stop. */
@@ -223,7 +225,10 @@ final class PopWorkers {
 
     synchronized void addStuck(int calls) {
         stuck += calls;
+        // Only a lower maximum ends a surplus thread that finds work. It must never be below the core size.
+        pool.setMaximumPoolSize(Math.max(pool.getCorePoolSize(), threads + stuck));
         pool.setCorePoolSize(threads + stuck);
+        pool.setMaximumPoolSize(threads + stuck);
         notifyAll();
     }
 

@@ -36,13 +36,19 @@ final class ListenerMethod {
 
     /** The list has one message, unless it is a batch listener. */
     void call(List<ReceivedMessage> messages, @Nullable Acknowledgment acknowledgment) throws Exception {
+        TransactionalAcknowledgment manual =
+                acknowledgment == null ? null : new TransactionalAcknowledgment(acknowledgment);
         try {
-            Object result = invocable.invoke(bean.obtain(), parameters.resolve(messages, acknowledgment));
+            Object result = invocable.invoke(bean.obtain(), parameters.resolve(messages, manual));
             if (result != null && results != null) {
                 results.send(result, messages.get(0));
             }
         } catch (InvocationTargetException failure) {
             ReflectionUtils.rethrowException(failure.getTargetException());
+        } finally {
+            if (manual != null) {
+                manual.callEnded();
+            }
         }
     }
 }

@@ -1,0 +1,52 @@
+package io.pharos.spring.internal.listener;
+
+import io.pharos.client.consumer.Acknowledgment;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Delays an acknowledgment that is made in a Spring transaction until that has committed, and fails the messages otherwise.
+ * The listener call itself needs no delay, because the client sees the exception of a failed commit. Thread-safe.
+ */
+final class TransactionalAcknowledgment implements Acknowledgment {
+    private final Acknowledgment delegate;
+
+    /** Null once the listener has returned. */
+    private volatile @Nullable Thread caller = Thread.currentThread();
+
+    /** Create it on the thread that calls the listener. */
+    TransactionalAcknowledgment(Acknowledgment delegate) {
+        this.delegate = delegate;
+    }
+
+    void callEnded() {
+        caller = null;
+    }
+
+    @Override
+    public void acknowledge() {
+        if (Thread.currentThread().equals(caller)
+                || !TransactionSynchronizationManager.isActualTransactionActive()
+                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            delegate.acknowledge();
+            return;
+        }
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                if (status == STATUS_COMMITTED) {
+                    delegate.acknowledge();
+                } else {
+                    delegate.nack(new IllegalStateException(
+                            "the transaction in which the message was acknowledged has not committed"));
+                }
+            }
+        });
+    }
+
+    @Override
+    public void nack(Throwable cause) {
+        delegate.nack(cause);
+    }
+}
