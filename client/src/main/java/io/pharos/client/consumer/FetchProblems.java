@@ -35,10 +35,14 @@ final class FetchProblems {
 
     /** Throws the failure of a request if repeating the request will not help. */
     static void throwIfLasting(@Nullable PharosException failure) {
-        if (failure instanceof CorruptMessageException
-                || (failure instanceof BrokerException refusal && !TEMPORARY.contains(refusal.code()))) {
+        if (failure != null && isLasting(failure)) {
             throw failure;
         }
+    }
+
+    static boolean isLasting(PharosException failure) {
+        return failure instanceof CorruptMessageException
+                || (failure instanceof BrokerException refusal && !TEMPORARY.contains(refusal.code()));
     }
 
     static void requireReadable(String topic, Route route) {

@@ -84,6 +84,9 @@ public final class PopConsumer implements AutoCloseable {
     /** By address. */
     private final Map<String, AckBatcher> acks = new ConcurrentHashMap<>();
 
+    /** The acknowledgments and changes of invisible times that are in flight outside a batch. They never fail. */
+    private final Map<Object, CompletableFuture<?>> openRequests = new ConcurrentHashMap<>();
+
     /** Why the last pop from a source failed. */
     private final Map<MessageQueue, PharosException> popFailures = new ConcurrentHashMap<>();
 
@@ -278,7 +281,7 @@ public final class PopConsumer implements AutoCloseable {
      */
     public CompletableFuture<Void> ackAsync(PoppedMessage message) {
         if (!message.allowsBatchAck()) {
-            return call(message, deliveryOf(message)).thenAccept(response -> {});
+            return track(call(message, deliveryOf(message)).thenAccept(response -> {}));
         }
         checkOpen();
         String address = masterOf(message.wireTopic(), message.receipt().brokerName());
@@ -295,12 +298,12 @@ public final class PopConsumer implements AutoCloseable {
      */
     public void deadLetter(PoppedMessage message, Throwable cause) {
         storeDeadLetter(message, cause);
+        ack(message);
     }
 
     void storeDeadLetter(PoppedMessage message, @Nullable Throwable cause) {
         Command unused = Futures.join(
                 call(message, RetryCopies.deadLetter(settings.group(), message.wireTopic(), message.pulled(), cause)));
-        ack(message);
     }
 
     /** Sets when a message is delivered again, counted from now: later to keep working on it, or sooner to retry it. */
@@ -321,23 +324,26 @@ public final class PopConsumer implements AutoCloseable {
         return change(message, invisibleTime, false);
     }
 
-    /** Makes a message visible now, without counting its delivery as a retry. */
-    CompletableFuture<Void> giveBack(PoppedMessage message) {
-        return change(message, Duration.ZERO, true);
-    }
-
     /** False if a broker may count the delivery of a message that is given back. */
     boolean allowsPrefetch() {
         return plainBrokers.isEmpty();
     }
 
-    private CompletableFuture<Void> change(PoppedMessage message, Duration invisibleTime, boolean suspend) {
+    CompletableFuture<Void> change(PoppedMessage message, Duration invisibleTime, boolean suspend) {
         long millis = invisibleTime.isZero()
                 ? 0
                 : Arguments.duration("invisibleTime", invisibleTime).toMillis();
-        return call(message, new ChangeInvisibleTime(deliveryOf(message), millis, suspend))
+        return track(call(message, new ChangeInvisibleTime(deliveryOf(message), millis, suspend))
                 .thenAccept(response -> message.renew(
-                        ChangeInvisibleTime.Answer.from(response.ext()).renew(message.receipt())));
+                        ChangeInvisibleTime.Answer.from(response.ext()).renew(message.receipt()))));
+    }
+
+    private CompletableFuture<Void> track(CompletableFuture<Void> request) {
+        CompletableFuture<?> ended = request.exceptionally(failure -> null);
+        Object key = new Object();
+        openRequests.put(key, ended);
+        var unused = ended.thenRun(() -> openRequests.remove(key));
+        return request;
     }
 
     /**
@@ -349,7 +355,9 @@ public final class PopConsumer implements AutoCloseable {
         closed = true;
         watches.forEach(Scheduler.Cancellation::cancel);
         routeChanged.complete(null);
-        Futures.all(acks.values().stream().map(AckBatcher::drain).toList())
+        List<CompletableFuture<?>> open = new ArrayList<>(openRequests.values());
+        acks.values().forEach(batcher -> open.add(batcher.drain()));
+        Futures.all(open)
                 .completeOnTimeout(null, context.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .join();
         rpc.close();

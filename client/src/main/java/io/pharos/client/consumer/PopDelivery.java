@@ -13,15 +13,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a listener with popped messages, and acknowledges, retries or dead-letters each one. After a failed request, the
- * broker delivers the remaining messages again when their invisible time ends. Thread-safe.
+ * Calls a listener with popped messages, and acknowledges, retries or dead-letters each one. Thread-safe.
  */
 final class PopDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(PopDelivery.class);
@@ -33,6 +31,7 @@ final class PopDelivery {
     private final ListenerCalls calls;
     private final PopWorkers workers;
     private final PopLeases leases;
+    private final PopOutcomes outcomes;
     private final LogLimiter warnings;
 
     /** {@code invisibleTime} is renewed while a message is in process. */
@@ -53,6 +52,7 @@ final class PopDelivery {
         this.workers = workers;
         warnings = new LogLimiter(client.clock(), "failed consumer requests", Duration.ofSeconds(10), 10);
         leases = new PopLeases(consumer, policy.invisibleTime(), failure -> requestFailed("renewal", failure));
+        outcomes = new PopOutcomes(consumer, client.clock(), policy.invisibleTime(), this::requestFailed);
     }
 
     /** Starts the invisible time of all messages in process again. The future never fails. */
@@ -74,25 +74,32 @@ final class PopDelivery {
 
     /** Returns the messages that have waited this long for a thread to the group, without using a retry. Does not block. */
     void giveBackWaiting(Duration minWait) {
-        giveBack(workers.takeWaiting(minWait));
+        giveBack(workers.takeWaiting(minWait), Duration.ZERO);
     }
 
     /** As {@link #giveBackWaiting}, for messages of a pop that are not submitted. */
     void decline(List<PoppedMessage> messages) {
         workers.addReturning(messages.size());
-        giveBack(messages);
+        giveBack(messages, Duration.ZERO);
     }
 
-    private void giveBack(List<PoppedMessage> messages) {
+    /** Keeps the calls that a close cuts short from using a retry. Their messages stay invisible, because they may still run. */
+    void abandon() {
+        List<PoppedMessage> messages = leases.held();
+        workers.addReturning(messages.size());
+        giveBack(messages, policy.invisibleTime());
+    }
+
+    /** See {@link PopOutcomes#repeatFailed}. */
+    void repeatFailedRequests() {
+        outcomes.repeatFailed();
+    }
+
+    private void giveBack(List<PoppedMessage> messages, Duration delay) {
         for (PoppedMessage message : messages) {
             var unused = leases.releaseAsync(message)
-                    .thenCompose(released -> consumer.giveBack(message))
-                    .whenComplete((done, failure) -> {
-                        if (failure != null) {
-                            requestFailed("return of a prefetched message", failure);
-                        }
-                        workers.addReturning(-1);
-                    });
+                    .thenCompose(released -> outcomes.giveBack(message, delay))
+                    .whenComplete((sent, failure) -> workers.addReturning(-1));
         }
     }
 
@@ -102,7 +109,7 @@ final class PopDelivery {
         private final List<PoppedMessage> all;
         private final Deque<PoppedMessage> unbatched = new ArrayDeque<>(0);
 
-        /** In an ordered queue, the messages after a failed one must return together with it. */
+        /** In an ordered queue, the messages after a failed one must return together with it, after this delay. */
         private final Map<MessageQueue, Duration> blocked = new HashMap<>();
 
         /** The acknowledgments that the listener's thread has not waited for. They never fail. */
@@ -116,8 +123,9 @@ final class PopDelivery {
         void step(Runnable action) {
             try {
                 action.run();
-            } catch (PharosException | CompletionException | IllegalStateException failure) {
-                requestFailed("acknowledgment or retry", failure);
+            } catch (RuntimeException failure) {
+                // The messages must not be renewed for ever. They are delivered again when their invisible time ends.
+                requestFailed("delivery", failure);
                 end();
             }
         }
@@ -138,9 +146,10 @@ final class PopDelivery {
                     call(List.of(next));
                     return;
                 }
-                // A message that a pause or a stop has overtaken returns at once, without using a retry.
+                // After a pause, a stop or a failed acknowledgment, it returns at once, without using a retry.
                 leases.release(next);
-                consumer.changeInvisibleTime(next, delay == null ? Duration.ZERO : delay, delay == null);
+                (delay == null || delay.isZero() ? outcomes.giveBack(next, Duration.ZERO) : outcomes.retry(next, delay))
+                        .join();
             }
             end();
         }
@@ -175,10 +184,12 @@ final class PopDelivery {
                 acknowledge(popped);
             } else if (popped.size() > 1) {
                 unbatched.addAll(popped);
-            } else if (!failure.isFinal(first.message(), policy.maxRetries()) || !tryDeadLetter(first, failure)) {
+            } else if (failure.isFinal(first.message(), policy.maxRetries()) && tryDeadLetter(first, failure)) {
+                acknowledge(popped);
+            } else {
                 Duration delay = policy.backoff().after(first.message().retries());
                 leases.release(first);
-                consumer.changeInvisibleTime(first, delay);
+                outcomes.retry(first, delay).join();
                 if (settings.mode() == ConsumerSettings.Mode.ORDERED) {
                     blocked.put(first.message().queue(), delay);
                 }
@@ -189,17 +200,17 @@ final class PopDelivery {
         /** In an ordered queue, the next call must wait for the acknowledgment. */
         private void acknowledge(List<PoppedMessage> messages) {
             messages.forEach(leases::release);
-            CompletableFuture<Void> stored = messages.size() == 1
-                    ? consumer.ackAsync(messages.get(0))
-                    : Futures.all(messages.stream().map(consumer::ackAsync).toList());
-            if (settings.mode() == ConsumerSettings.Mode.ORDERED) {
-                stored.join();
+            List<CompletableFuture<Boolean>> stored = new ArrayList<>(messages.size());
+            messages.forEach(message -> stored.add(outcomes.acknowledge(message)));
+            if (settings.mode() != ConsumerSettings.Mode.ORDERED) {
+                acks.addAll(stored);
                 return;
             }
-            acks.add(stored.exceptionally(failure -> {
-                requestFailed("acknowledgment or retry", failure);
-                return null;
-            }));
+            for (int i = 0; i < messages.size(); i++) {
+                if (!stored.get(i).join()) {
+                    blocked.put(messages.get(i).message().queue(), Duration.ZERO);
+                }
+            }
         }
 
         private void end() {

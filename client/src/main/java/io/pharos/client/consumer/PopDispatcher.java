@@ -67,8 +67,10 @@ final class PopDispatcher implements Dispatcher {
         renewals = client.scheduler().every(invisibleTime.dividedBy(RENEWALS_PER_INVISIBLE_TIME), () -> {
             Future<?> unused = delivery.renew();
         });
-        returns = client.scheduler()
-                .every(MAX_PREFETCH_WAIT.dividedBy(2), () -> delivery.giveBackWaiting(MAX_PREFETCH_WAIT));
+        returns = client.scheduler().every(MAX_PREFETCH_WAIT.dividedBy(2), () -> {
+            delivery.giveBackWaiting(MAX_PREFETCH_WAIT);
+            delivery.repeatFailedRequests();
+        });
         Thread thread = new Thread(this::run, "pharos-pop-" + groupName);
         thread.setDaemon(false);
         thread.start();
@@ -187,6 +189,7 @@ final class PopDispatcher implements Dispatcher {
                 LOG.warn(
                         "listeners still running at close, their messages will be redelivered group=[{}]",
                         settings.group());
+                delivery.abandon();
             }
             if (!workers.awaitReturned(client.requestTimeout())) {
                 LOG.warn(
@@ -199,6 +202,7 @@ final class PopDispatcher implements Dispatcher {
             renewals.cancel();
             returns.cancel();
             calls.close();
+            delivery.repeatFailedRequests();
             consumer.close();
             workers.shutDown();
         }

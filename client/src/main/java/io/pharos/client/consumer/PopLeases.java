@@ -29,6 +29,10 @@ final class PopLeases {
         messages.forEach(message -> held.put(message, NO_RENEWAL));
     }
 
+    List<PoppedMessage> held() {
+        return List.copyOf(held.keySet());
+    }
+
     /** Waits for a renewal in flight, which could replace the receipt or overwrite the delay of a retry. */
     void release(PoppedMessage message) {
         releaseAsync(message).join();
