@@ -205,4 +205,29 @@ class SignatureTest extends StarterFixture {
             assertThat(context.getBean(Replies.class).seen).containsExactly(1, 21);
         });
     }
+
+    /** As an entity that cannot be read outside its transaction. */
+    record Detached(int id) {
+        @Override
+        public int id() {
+            throw new IllegalStateException("no session");
+        }
+    }
+
+    static class Saves extends Recorder {
+        @PharosListener(topics = "${topic}", group = "${group}", ordered = true)
+        Detached on(Order order) {
+            seen.add(order.id());
+            return new Detached(order.id());
+        }
+    }
+
+    @Test
+    void returnValueThatCannotBeConvertedDoesNotRepeatTheWork() {
+        send(order(1), order(2));
+        application.withBean(Saves.class).run(context -> {
+            await().until(() -> context.getBean(Saves.class).seen.contains(2));
+            assertThat(context.getBean(Saves.class).seen).containsExactly(1, 2);
+        });
+    }
 }

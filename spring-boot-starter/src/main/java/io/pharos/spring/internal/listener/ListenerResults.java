@@ -1,7 +1,6 @@
 package io.pharos.spring.internal.listener;
 
 import io.pharos.base.Clock;
-import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.message.Message;
@@ -124,12 +123,12 @@ final class ListenerResults {
         }
     }
 
-    /** A retry would only repeat the work: it cannot reach a requester that is gone, or that has never asked. */
+    /** A retry would only repeat the work: it cannot convert the value, or reach a requester that is gone or absent. */
     private void reply(Object value, ReceivedMessage request) {
-        byte[] body = template.message(request.topic(), value).body();
         try {
-            template.producer().reply(request, body);
-        } catch (PharosException failure) {
+            template.producer()
+                    .reply(request, template.message(request.topic(), value).body());
+        } catch (RuntimeException failure) {
             if (warnings.allows()) {
                 LOG.warn(
                         "return value not sent as a reply group=[{}] message=[{}] reason=[{}]",
