@@ -86,7 +86,7 @@ final class BrokerCommand implements Callable<Integer> {
             return ServerRun.FAILED;
         }
         run.stopOnSignal(() -> stop(broker, line));
-        line.getOut().println(bootMessage(broker));
+        line.getOut().println(awaitBootMessage(broker));
         return run.awaitExit();
     }
 
@@ -106,8 +106,12 @@ final class BrokerCommand implements Callable<Integer> {
         return read(file, flags, warnings);
     }
 
-    /** Scripts wait for the start of this line, which Apache RocketMQ prints too. */
-    static String bootMessage(Broker broker) {
+    /**
+     * Scripts wait for the start of this line, which Apache RocketMQ prints too, and then start their clients. So it is
+     * returned only when those find the broker, and their first call does not wait for the gRPC libraries to load.
+     */
+    static String awaitBootMessage(Broker broker) {
+        broker.core().whenUsable().join();
         return "The broker[" + broker.name() + ", " + broker.address() + "] boot success. serializeType=JSON";
     }
 

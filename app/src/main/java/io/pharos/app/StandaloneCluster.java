@@ -79,8 +79,9 @@ final class StandaloneCluster {
         }
         run.stopOnSignal(() -> stop(broker, nameServer));
         line.getOut().println(NodeProcesses.GRPC_LINE + StandaloneGrpc.open(broker, layout.defaultGrpcPort(node)));
+        String booted = BrokerCommand.awaitBootMessage(broker);
         line.getOut().println(NameServerCommand.bootMessage(nameServer));
-        line.getOut().println(BrokerCommand.bootMessage(broker));
+        line.getOut().println(booted);
         line.getOut().println("This node has pid " + ProcessHandle.current().pid() + ".");
         if (exit != null) {
             Thread watcher = new Thread(

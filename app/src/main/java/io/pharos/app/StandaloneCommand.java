@@ -126,9 +126,11 @@ final class StandaloneCommand implements Callable<Integer> {
             nameServer.close();
             return code;
         });
+        String grpc = StandaloneGrpc.open(broker, StandaloneGrpc.DEFAULT_PORT);
+        String booted = BrokerCommand.awaitBootMessage(broker);
         line.getOut().println(NameServerCommand.bootMessage(nameServer));
-        line.getOut().println(BrokerCommand.bootMessage(broker));
-        printBanner(line.getOut(), address, nameServer, broker, directory, console.start(address, config, line));
+        line.getOut().println(booted);
+        printBanner(line.getOut(), address, nameServer, broker, grpc, directory, console.start(address, config, line));
         return run.awaitExit();
     }
 
@@ -182,6 +184,7 @@ final class StandaloneCommand implements Callable<Integer> {
             String address,
             NameServer nameServer,
             Broker broker,
+            String grpc,
             Path directory,
             Optional<String> consoleUrl) {
 
@@ -190,7 +193,7 @@ final class StandaloneCommand implements Callable<Integer> {
         nameServer.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
         out.println("broker        " + broker.address());
         broker.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
-        out.println("  gRPC        " + StandaloneGrpc.open(broker, StandaloneGrpc.DEFAULT_PORT));
+        out.println("  gRPC        " + grpc);
         consoleUrl.ifPresent(url -> out.println("console       " + url));
         out.println("data          " + directory);
         out.println();

@@ -10,8 +10,14 @@ import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +55,38 @@ class GrpcPortTest {
         try (Broker broker = BrokerCommand.start(config(Map.of("grpcServerPort", "-1")))) {
             assertThat(StandaloneGrpc.open(broker, 0)).isEqualTo("off");
         }
+    }
+
+    @Test
+    void aBrokerIsNeitherBootedNorReadyWhileGrpcStarts() throws Exception {
+        try (Broker broker = BrokerCommand.start(config(Map.of("metricsPort", "0")))) {
+            CompletableFuture<Boolean> serving = new CompletableFuture<>();
+            broker.core().serveGrpc(1, serving, () -> {});
+            CompletableFuture<?> usable = broker.core().whenUsable();
+            assertThat(readiness(broker)).contains("the gRPC server is starting");
+            assertThat(usable).isNotDone();
+
+            serving.complete(true);
+            assertThat(usable).succeedsWithin(Duration.ofMinutes(1));
+        }
+    }
+
+    @Test
+    void aBrokerIsReadyAtItsBootMessage() throws Exception {
+        Map<String, String> settings = Map.of("grpcServerPort", "0", "metricsPort", "0");
+        try (Broker broker = BrokerCommand.start(config(settings))) {
+            assertThat(BrokerCommand.awaitBootMessage(broker)).contains("boot success");
+            assertThat(readiness(broker)).startsWith("ready");
+        }
+    }
+
+    private static String readiness(Broker broker) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create(broker.metricsUrl().orElseThrow() + "/readyz"))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     private static ServerSocket listen(int port) throws IOException {

@@ -131,7 +131,8 @@ public final class Broker implements AutoCloseable {
                 storage.store(),
                 features.feature(RegistrationFeature.class).nameServers()::status,
                 features.feature(ReplicationFeature.class)::status,
-                features.feature(AccessFeature.class)::problem);
+                features.feature(AccessFeature.class)::problem,
+                features.feature(FrontEndFeature.class)::isGrpcStarting);
     }
 
     /** Builds the access rules of the planes. Each request's plane is in its descriptor. */

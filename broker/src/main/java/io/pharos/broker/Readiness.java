@@ -8,6 +8,7 @@ import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +23,15 @@ final class Readiness implements Check {
 
     private final Supplier<ReplicationStatus> replication;
     private final Supplier<@Nullable String> accessProblem;
+    private final BooleanSupplier isGrpcStarting;
 
     Readiness(
             MessageStore store,
             Supplier<List<NameServerStatus>> nameServers,
             Supplier<ReplicationStatus> replication,
-            Supplier<@Nullable String> accessProblem) {
+            Supplier<@Nullable String> accessProblem,
+            BooleanSupplier isGrpcStarting) {
+        this.isGrpcStarting = isGrpcStarting;
         this.accessProblem = accessProblem;
         this.replication = replication;
         this.store = store;
@@ -39,6 +43,9 @@ final class Readiness implements Check {
         Optional<StoreRefused> refusal = store.refusal();
         if (refusal.isPresent()) {
             return Verdict.bad("messages are refused: " + refusal.get().getMessage());
+        }
+        if (isGrpcStarting.getAsBoolean()) {
+            return Verdict.bad("the gRPC server is starting");
         }
         String users = accessProblem.get();
         if (users != null) {

@@ -364,8 +364,8 @@ public final class RemotingServer implements AutoCloseable {
         }
 
         @Override
-        public void prepareTls() {
-            CompletableFuture<?> unused = tls.prepare();
+        public CompletableFuture<?> prepareTls() {
+            return tls.prepare();
         }
 
         @Override

@@ -108,12 +108,13 @@ final class NameServerLink {
 
     /**
      * Completes when the name server has all changes so far, or cannot get them soon because there is no connection or
-     * it rejects the registration.
+     * it rejects the registration. The first attempt to connect is waited for.
      */
     CompletableFuture<@Nullable Void> whenUpToDate() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         waiting.add(done);
-        if (connection == null || isBackingOff || unregistration != null || (!registering && view.isComplete())) {
+        boolean isUnreachable = connection == null && !(connecting && status.failure() == null);
+        if (isUnreachable || isBackingOff || unregistration != null || (!registering && view.isComplete())) {
             endWaiting();
         }
         return done;

@@ -69,6 +69,9 @@ public final class Registrar {
     /** The DNS names of the name servers to discover. */
     private volatile List<String> dnsNames = List.of();
 
+    /** Completes when a lookup of those names has ended and its links exist. */
+    private volatile CompletableFuture<@Nullable Void> discovered = CompletableFuture.completedFuture(null);
+
     /** The changes that have not been passed to the links yet. */
     private PendingTopics pending = PendingTopics.NOTHING;
 
@@ -146,13 +149,17 @@ public final class Registrar {
     public void startBehind(Collection<String> names) {
         List<String> wanted = List.copyOf(names);
         dnsNames = wanted;
+        CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
+        discovered = first;
         NameServerDiscovery discovery = new NameServerDiscovery(wanted, context.lookup(), scheduler, found -> {
             if (wanted.equals(dnsNames)) {
                 nameServers(found);
             }
+            later(() -> first.complete(null));
         });
         if (wanted.isEmpty()) {
             nameServers(wanted);
+            first.complete(null);
         }
         discovery.refresh();
         synchronized (lock) {
@@ -275,9 +282,10 @@ public final class Registrar {
         later(() -> {
             flush();
             Scheduler.Cancellation deadline = scheduler.schedule(timeout, () -> result.complete(null));
-            CompletableFuture<Void> unused = CompletableFuture.allOf(links.values().stream()
+            CompletableFuture<Void> unused = discovered
+                    .thenCompose(found -> CompletableFuture.allOf(links.values().stream()
                             .map(NameServerLink::whenUpToDate)
-                            .toArray(CompletableFuture[]::new))
+                            .toArray(CompletableFuture[]::new)))
                     .thenRun(() -> {
                         deadline.cancel();
                         result.complete(null);

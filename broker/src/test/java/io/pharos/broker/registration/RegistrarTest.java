@@ -151,6 +151,26 @@ class RegistrarTest {
     }
 
     @Test
+    void waitForARegistrationIncludesTheFirstLookupAndConnection() {
+        FakeNameServer server = server("10.0.0.1:9876");
+        server.waiting = new ArrayList<>();
+        lookedUp = Set.of("10.0.0.1");
+        Registrar registrar = registrar(RegistrarSettings.DEFAULT, topics);
+        registrar.startBehind(List.of("ns:9876"));
+        CompletableFuture<Void> registered = registrar.announced(Duration.ofSeconds(2));
+        advance(MOMENT);
+        assertThat(registered).isNotDone();
+        server.respondToAll();
+        advance(MOMENT);
+        assertThat(registered).isNotDone();
+
+        server.respondToAll();
+        advance(Duration.ZERO);
+        assertThat(server.topics).hasSize(6);
+        assertThat(registered).isCompleted();
+    }
+
+    @Test
     void aRestartedNameServerIsRegisteredWithWithinASecond() {
         FakeNameServer server = server("ns1:9876");
         Registrar registrar = start(RegistrarSettings.DEFAULT);

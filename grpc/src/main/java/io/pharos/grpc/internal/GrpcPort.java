@@ -45,15 +45,20 @@ public final class GrpcPort {
             throw new BindFailed(address, port, new BindFailed.Setting("bindAddress", "grpcServerPort", ""), failure);
         }
         int bound = socket.socket().getLocalPort();
+        // A failure is reported to each TLS client.
+        CompletableFuture<?> certificate = broker.portGuard().prepareTls().handle((context, failure) -> true);
         CompletableFuture<Runnable> stop = CompletableFuture.supplyAsync(
                         () -> serve(broker, socket, memory), task -> new Thread(task, "grpc-start").start())
                 .exceptionally(failure -> {
                     LOG.error("gRPC server not started port=[{}]", bound, failure);
                     close(socket);
-                    broker.serveGrpc(0, () -> {});
+                    broker.serveGrpc(0, CompletableFuture.completedFuture(null), () -> {});
                     return () -> {};
                 });
-        broker.serveGrpc(bound, () -> stop.join().run());
+        broker.serveGrpc(
+                bound,
+                CompletableFuture.allOf(stop, certificate),
+                () -> stop.join().run());
     }
 
     private static Runnable serve(BrokerCore broker, ServerSocketChannel socket, MemoryBudget memory) {

@@ -69,7 +69,6 @@ final class GrpcServer {
 
     /** The limits derive from {@code memory}. */
     GrpcServer(BrokerCore core, ServerSocketChannel socket, MemoryBudget memory) throws IOException {
-        core.portGuard().prepareTls();
         GRPC_LOG.setLevel(Level.SEVERE);
         System.setProperty(ACCEPT_OLD_GENERATED_CODE, "true");
         BrokerConfig config = core.config();

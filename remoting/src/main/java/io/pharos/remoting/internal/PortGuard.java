@@ -6,6 +6,7 @@ import io.pharos.remoting.access.AddressList;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,8 @@ public interface PortGuard {
     @Nullable
     Peer admit(ChannelHandlerContext ctx, String applicationProtocol);
 
-    /** Generates the self-signed certificate in the background, for a port whose clients use TLS by default. */
-    void prepareTls();
+    /** Generates the self-signed certificate in the background, once, for a port whose clients use TLS by default. */
+    CompletableFuture<?> prepareTls();
 
     /** An id that no connection of the server has. */
     long newConnectionId();

@@ -87,9 +87,16 @@ public interface BrokerCore {
     /**
      * Advertises the gRPC port to other brokers.
      *
+     * @param serving completes when calls are served, or the server has failed to start
      * @param stop is run when the broker stops, after all long polls have ended
      */
-    void serveGrpc(int port, Runnable stop);
+    void serveGrpc(int port, CompletableFuture<?> serving, Runnable stop);
+
+    /**
+     * Completes when new clients are served without delay: the gRPC server runs, and the reachable name servers have the
+     * routes. A replica that waits for its role has no routes to register.
+     */
+    CompletableFuture<?> whenUsable();
 
     /** This broker's gRPC endpoint, as reported to other brokers. */
     GetGrpcEndpoint.Answer grpcEndpoint(String topic);

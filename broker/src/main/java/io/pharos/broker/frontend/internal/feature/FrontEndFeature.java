@@ -75,7 +75,9 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private final ClusterClient cluster;
     private final CompletableFuture<RemotingServer> server;
     private final @Nullable Gate clientGate;
+    private final NameServers nameServers;
     private volatile int grpcPort;
+    private volatile CompletableFuture<?> grpcServing = CompletableFuture.completedFuture(null);
     private volatile Runnable stopGrpc = () -> {};
 
     /** {@code server} completes before any front end starts. */
@@ -100,6 +102,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         this.rights = rights;
         peerCredential = access.peerCredential();
         this.clients = clients;
+        this.nameServers = nameServers;
         this.server = server;
         this.metrics = metrics;
         clientGate = access.rules().gate(new RequestSpec<>(0, "call", GrpcCall.ROUTE::decode), Plane.CLIENT);
@@ -236,9 +239,23 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     }
 
     @Override
-    public void serveGrpc(int port, Runnable stop) {
+    public void serveGrpc(int port, CompletableFuture<?> serving, Runnable stop) {
         grpcPort = port;
+        grpcServing = serving;
         stopGrpc = stop;
+    }
+
+    /** Whether gRPC clients would wait in the accept queue. */
+    public boolean isGrpcStarting() {
+        return !grpcServing.isDone();
+    }
+
+    @Override
+    public CompletableFuture<?> whenUsable() {
+        // The registrar rejects the task if the broker has been stopped meanwhile.
+        return grpcServing
+                .thenCompose(serving -> nameServers.announcedAtStartup())
+                .handle((done, stopped) -> true);
     }
 
     @Override

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class NameServers implements AutoCloseable {
     private static final Duration UNREGISTER_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FIRST_REGISTER_TIMEOUT = Duration.ofSeconds(5);
 
     private final NameServerCalls calls = new NameServerCalls();
     private final EventLoop loop;
@@ -186,6 +187,11 @@ public final class NameServers implements AutoCloseable {
      */
     public CompletionStage<@Nullable Void> announced() {
         return registrar.announced(REGISTER_TIMEOUT);
+    }
+
+    /** As {@link #announced}, but waits longer, because the first registration must connect and load classes. */
+    public CompletionStage<@Nullable Void> announcedAtStartup() {
+        return registrar.announced(FIRST_REGISTER_TIMEOUT);
     }
 
     /** The registration status of each name server. */
