@@ -73,18 +73,11 @@ final class GroupPositions implements Positions {
         long validTo = evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
         Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
-        if (redirect == null) {
-            generations.served(caller, generation, Math.max(offset, evidence.received()));
-        } else {
-            lookedUp(
-                    caller.connection(),
-                    caller.group(),
-                    caller.topic(),
-                    caller.queueId(),
-                    generation,
-                    redirect.offset());
+        if (redirect != null) {
+            return generations.redirected(caller, generation, offset, redirect);
         }
-        return redirect;
+        generations.served(caller, generation, Math.max(offset, evidence.received()));
+        return null;
     }
 
     private @Nullable Redirect pull(GroupTopic key, int queueId, Claim claim) {

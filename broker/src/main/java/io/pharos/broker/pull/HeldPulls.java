@@ -1,5 +1,8 @@
 package io.pharos.broker.pull;
 
+import io.pharos.broker.position.internal.Redirect;
+import java.util.function.Supplier;
+import java.util.function.BiPredicate;
 import io.pharos.base.Clock;
 import io.pharos.broker.queue.internal.LongPoll;
 import io.pharos.broker.queue.internal.LongPollQuota;
@@ -103,10 +106,16 @@ final class HeldPulls {
         }
     }
 
-    /** A topic's queues are gone, so its pulls continue at the start of a new topic of that name. */
-    void deleted(String topic) {
+    /**
+     * A topic's queues are gone, so its pulls continue at the start of a new topic of that name.
+     *
+     * @param pullsAgain selects the pulls that are to be sent again instead
+     */
+    void deleted(String topic, BiPredicate<PullMessage, Connection> pullsAgain) {
         for (QueueName queue : polls.queues()) {
             if (queue.topic().equals(topic)) {
+                polls.removeIf(queue, Held.class, held -> pullsAgain.test(held.request, held.connection))
+                        .forEach(Held::repeat);
                 polls.removeIf(queue, Held.class, held -> held.offset > 0).forEach(pull -> pull.moveTo(0));
                 // These would receive the new topic's messages as those of the old generation.
                 polls.removeIf(queue, Held.class, held -> true).forEach(Held::release);
@@ -253,8 +262,18 @@ final class HeldPulls {
         }
 
         void moveTo(long target) {
+            respondWith(() -> reader.moved(request, target));
+        }
+
+        /** Makes the consumer send the same pull again. */
+        void repeat() {
+            Redirect same = new Redirect(request.queueOffset(), Redirect.Reason.MESSAGES_LOST, false);
+            respondWith(() -> reader.redirected(request, connection, same));
+        }
+
+        private void respondWith(Supplier<Reply> reply) {
             try {
-                response.complete(reader.moved(request, target));
+                response.complete(reply.get());
             } catch (RequestFailed failure) {
                 response.completeExceptionally(failure);
             }

@@ -341,9 +341,15 @@ public final class Pulling implements ArrivalListener {
         queueIds.forEach(queueId -> held.reset(group, new QueueName(topic, queueId)));
     }
 
-    /** A topic's queues are gone. Its waiting pulls are sent to the start of a new topic of that name. */
+    /**
+     * A topic's queues are gone. Its waiting pulls are sent to the start of a new topic of that name. Apache RocketMQ's
+     * broadcasting consumers may not follow that, so they pull again and are moved back by their position.
+     */
     public void deleted(String topic) {
-        held.deleted(topic);
+        held.deleted(
+                topic,
+                (pull, connection) -> !pull.has(PullMessage.BULK)
+                        && kindOf(pull.consumerGroup(), rules.subscribed(pull, connection)) == Caller.Kind.BROADCAST);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.pharos.broker.pull;
 
+import io.pharos.protocol.frame.ResponseCode;
 import static io.pharos.broker.MessagingFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,6 +72,21 @@ class HeldPullsTest {
         assertThat(bodies(first.join())).containsExactly("a");
         assertThat(bodies(second.join())).containsExactly("a");
         assertThat(broker.pulling.waiting()).isZero();
+    }
+
+    @Test
+    void deletionMovesWaitingPullsButMakesABroadcastingConsumerPullAgain() {
+        send("a", "t");
+        CompletableFuture<Reply> waiting = pull(Pulls.held(1, null));
+        broker.pulling.deleted("T");
+        assertThat(waiting.join().code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(waiting.join().ext().get("nextBeginOffset")).isEqualTo("0");
+
+        broker.subscriptions.put(1L, new Subscribed(true, true, false, 1, TagSelection.ALL));
+        CompletableFuture<Reply> broadcasting = pull(Pulls.held(1, null));
+        broker.pulling.deleted("T");
+        assertThat(broadcasting.join().code()).isEqualTo(ResponseCode.PULL_RETRY_IMMEDIATELY);
+        assertThat(broadcasting.join().ext().get("nextBeginOffset")).isEqualTo("1");
     }
 
     /** A pull for a given subscription version, with a long poll of ten seconds. */

@@ -61,7 +61,10 @@ public final class Generations {
         if (doubted.isEmpty()) {
             return NO_DOUBT;
         }
-        long lookedUp = Math.max(lookedUp(caller, "", current), lookedUp(caller, caller.group(), current));
+        // After it was moved back, a broadcasting consumer of 4.9 may forget its offset, and look up the queue's end.
+        long lookedUp = Math.max(
+                abandoned(caller, current) == null ? lookedUp(caller, "", current) : 0,
+                lookedUp(caller, caller.group(), current));
         Cursor cursor = cursors.find(caller.connection().id(), key(caller));
         if (cursor != null && cursor.generation().equals(current)) {
             return new Evidence(List.of(), Math.max(lookedUp, cursor.validTo()), true);
@@ -74,6 +77,35 @@ public final class Generations {
     private long lookedUp(Caller caller, String group, String generation) {
         Cursor cursor = cursors.find(caller.connection().id(), lookupKey(group, caller.topic(), caller.queueId()));
         return cursor != null && cursor.generation().equals(generation) ? cursor.validTo() : 0;
+    }
+
+    /** If a broadcasting caller was moved back, the offset that its file may still have; 0 if it was told to replace that. */
+    private @Nullable Long abandoned(Caller caller, String generation) {
+        Cursor cursor = caller.kind() == Caller.Kind.BROADCAST
+                ? cursors.find(caller.connection().id(), abandonedKey(caller))
+                : null;
+        return cursor != null && cursor.generation().equals(generation) ? cursor.validTo() : null;
+    }
+
+    /**
+     * Records that a pull at an offset is redirected, and returns the redirect to send.
+     *
+     * <p>Apache RocketMQ's broadcasting consumers keep their offsets in a file. Only a redirect that drops the buffer lowers an
+     * offset there, and 4.9 may then lose it or read the old one again. Such a redirect is therefore not repeated.
+     */
+    public Redirect redirected(Caller caller, String generation, long offset, Redirect redirect) {
+        lookedUp(caller.connection(), caller.group(), caller.topic(), caller.queueId(), generation, redirect.offset());
+        if (caller.kind() != Caller.Kind.BROADCAST
+                || caller.generation() != null
+                || redirect.reason() != Redirect.Reason.MESSAGES_LOST) {
+            return redirect;
+        }
+        boolean dropsBuffer = redirect.dropsBuffer() && abandoned(caller, generation) == null;
+        cursors.raise(
+                caller.connection(),
+                abandonedKey(caller),
+                new Cursor(generation, dropsBuffer ? 0 : offset, clock.wallMillis()));
+        return new Redirect(redirect.offset(), redirect.reason(), dropsBuffer);
     }
 
     /** An unknown generation is that of an abandoned history or an older build. It may have ended at any recent break. */
@@ -144,6 +176,11 @@ public final class Generations {
         long now = clock.wallMillis();
         cursors.raise(caller.connection(), key(caller), new Cursor(generation, validTo, now));
         String clientId = caller.clientId();
+        // Until it has passed the offset in its file, the client would restart there.
+        Long abandoned = abandoned(caller, generation);
+        if (abandoned != null && validTo < abandoned) {
+            return;
+        }
         if (clientId != null && caller.generation() == null && !generation.equals(recorded(caller))) {
             var entry = new ClientGenerations.Entry(Hashes.of(key(caller), clientId, ""), generation, now);
             clients.put(entry);
@@ -177,6 +214,10 @@ public final class Generations {
 
     private static long key(String group, String topic, int queueId) {
         return Hashes.of(queueId, group, topic);
+    }
+
+    private static long abandonedKey(Caller caller) {
+        return Hashes.of(key(caller), "", "");
     }
 
     private static long lookupKey(String group, String topic, int queueId) {

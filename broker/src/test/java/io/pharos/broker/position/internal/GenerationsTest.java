@@ -1,5 +1,7 @@
 package io.pharos.broker.position.internal;
 
+import static io.pharos.broker.position.internal.Redirect.Reason.MESSAGES_LOST;
+import static io.pharos.broker.position.internal.Caller.Kind.BROADCAST;
 import static io.pharos.broker.position.internal.Caller.Kind.POLL;
 import static io.pharos.broker.position.internal.Caller.Kind.PUSH;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -133,6 +135,51 @@ class GenerationsTest {
 
         generations.history().deleted("T", 100, clock.wallMillis());
         assertThat(validTo(caller)).isZero();
+    }
+
+    @Test
+    void movedBroadcastingConsumerThatForgetsItsOffsetDoesNotContinueAtTheEnd() {
+        generations.history().deleted("T", 20, clock.wallMillis());
+        String recreated = generations.history().generation("T");
+        Caller moved = apache(BROADCAST, 1, "moved", "g");
+        Caller fresh = apache(BROADCAST, 2, "fresh", "g");
+        Redirect dropping = new Redirect(0, MESSAGES_LOST, true);
+        assertThat(generations.redirected(moved, recreated, 50, dropping)).isEqualTo(dropping);
+
+        generations.lookedUp(moved.connection(), "", "T", 0, recreated, 5);
+        generations.lookedUp(fresh.connection(), "", "T", 0, recreated, 5);
+
+        assertThat(validTo(fresh)).isEqualTo(5);
+        assertThat(validTo(moved)).isZero();
+        assertThat(generations.redirected(moved, recreated, 5, dropping))
+                .as("it would forget its offset again")
+                .isEqualTo(new Redirect(0, MESSAGES_LOST, false));
+    }
+
+    @Test
+    void broadcastingConsumerIsDoubtedAfterARestartUntilItHasPassedTheOffsetInItsFile() {
+        add("a", Cause.LOSS, 20);
+        Caller caller = apache(BROADCAST, 1, "first", "g");
+        var unused = generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
+
+        serve(caller, 20);
+        serve(caller, 69);
+        assertThat(generations.evidence(caller).isCurrent()).isTrue();
+        assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(20);
+
+        serve(caller, 70);
+        assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(ALL);
+    }
+
+    @Test
+    void broadcastingConsumerThatHasReplacedItsOffsetIsNotDoubtedAgain() {
+        add("a", Cause.LOSS, 0);
+        Caller caller = apache(BROADCAST, 1, "first", "g");
+        var unused = generations.redirected(caller, "a", 70, new Redirect(0, MESSAGES_LOST, true));
+
+        serve(caller, 0);
+
+        assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(ALL);
     }
 
     @Test
