@@ -78,6 +78,26 @@ class ReusedOffsetsTest {
     }
 
     @Test
+    void consumerThatIsSentToASlaveAfterABreakCommitsWhatItReadsThere() throws Exception {
+        group = new GroupRig(folder, false);
+        String[] settings = {"slaveReadEnable", "true", "accessMessageInMemoryMaxRatio", "0"};
+        try (Broker stopped = group.start(0, settings)) {
+            send(stopped, "old", 1);
+        }
+        Broker master = group.start(0, settings);
+        Broker slave = group.slave(1);
+        send(master, "new", 39);
+        group.awaitSlaves(master, 1);
+        group.awaitCaughtUp(master, slave);
+        join(master);
+
+        await().until(() -> "1".equals(pull(master, 0).ext().get("suggestWhichBrokerId")));
+        commit(master, 40);
+
+        assertThat(group.offset(master, "g")).isEqualTo(40);
+    }
+
+    @Test
     void consumerIsMovedBackOnlyByAnElectionThatLosesItsMessages() throws Exception {
         group = new GroupRig(folder, true);
         Broker first = group.start(1, "minInSyncReplicas", "1");

@@ -96,6 +96,11 @@ final class OffsetState implements ReplicatedOffsets {
     }
 
     @Override
+    public void sentToSlave(long connectionId, String group, String topic, int queueId) {
+        positions.delivered(connectionId, group, topic, queueId, Long.MAX_VALUE);
+    }
+
+    @Override
     public void setLogComplete(boolean isComplete) {
         Cause cause = causeAtStartup() == Cause.NEW_STORE ? Cause.NEW_STORE : Cause.LOSS;
         nextBreak = () -> isComplete ? Optional.empty() : Optional.of(cause);

@@ -20,6 +20,9 @@ public interface ReplicatedOffsets extends StateComponent, MasterService {
     /** The master has these offsets now. */
     void forwarded(LocalCommit commit);
 
+    /** A connection's next pulls of a queue go to a slave, so it will commit offsets that this broker has not delivered. */
+    void sentToSlave(long connectionId, String group, String topic, int queueId);
+
     /** Whether commits go into this broker's log. */
     boolean isMaster();
 

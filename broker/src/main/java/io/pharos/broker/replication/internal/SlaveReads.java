@@ -1,5 +1,6 @@
 package io.pharos.broker.replication.internal;
 
+import io.pharos.broker.offset.internal.ReplicatedOffsets;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.group.Groups;
 import io.pharos.protocol.broker.GroupConfig;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 
 /** Adapts pull responses to replication: which replica to pull from next, and offsets that a slave has not reached. */
 public record SlaveReads(
-        MessageStore store, Groups groups, BooleanSupplier enabled, Supplier<ReplicationStatus> status, Scheduler timer)
+        MessageStore store, Groups groups, ReplicatedOffsets offsets, BooleanSupplier enabled, Supplier<ReplicationStatus> status, Scheduler timer)
         implements Interceptor {
     private static final Duration LAG_PAUSE = Duration.ofMillis(200);
 
@@ -31,10 +32,10 @@ public record SlaveReads(
         if (!enabled.getAsBoolean() && store.fenced().isEmpty()) {
             return handler.get();
         }
-        return handler.get().thenCompose(reply -> adapt((PullMessage) request, reply));
+        return handler.get().thenCompose(reply -> adapt((PullMessage) request, exchange, reply));
     }
 
-    private CompletionStage<Reply> adapt(PullMessage pull, Reply reply) {
+    private CompletionStage<Reply> adapt(PullMessage pull, Exchange exchange, Reply reply) {
         if (reply.code() == ResponseCode.PULL_OFFSET_MOVED && store.fenced().isPresent()) {
             PullMessage.Answer answer = PullMessage.Answer.from(reply.ext());
             if (pull.queueOffset() > answer.maxOffset()) {
@@ -48,10 +49,10 @@ public record SlaveReads(
             }
         }
         return CompletableFuture.completedFuture(
-                reply.code() == ResponseCode.SUCCESS && enabled.getAsBoolean() ? suggestSlave(pull, reply) : reply);
+                reply.code() == ResponseCode.SUCCESS && enabled.getAsBoolean() ? suggestSlave(pull, exchange, reply) : reply);
     }
 
-    private Reply suggestSlave(PullMessage pull, Reply reply) {
+    private Reply suggestSlave(PullMessage pull, Exchange exchange, Reply reply) {
         PullMessage.Answer answer = PullMessage.Answer.from(reply.ext());
         GroupConfig group = groups.find(pull.consumerGroup());
         ReplicationStatus now = status.get();
@@ -60,6 +61,7 @@ public record SlaveReads(
                 || !isOnDisk(pull, answer)) {
             return reply;
         }
+        offsets.sentToSlave(exchange.connection().id(), pull.consumerGroup(), pull.topic(), pull.queueId());
         ExtFields.Builder ext = ExtFields.builder();
         reply.ext()
                 .forEach((name, value) -> ext.put(
