@@ -101,7 +101,11 @@ final class BrokerRig implements AutoCloseable {
         return asking("127.0.0.1:" + broker.port(), request);
     }
 
-    /** The same of any server. */
+    void oneWay(Broker broker, Request request) {
+        client.notify("127.0.0.1:" + broker.port(), request).join();
+    }
+
+    /** Sends a request to any server. */
     CompletableFuture<Command> asking(String address, Request request) {
         return client.call(address, request, TIMEOUT);
     }

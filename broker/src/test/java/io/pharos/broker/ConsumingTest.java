@@ -2,7 +2,10 @@ package io.pharos.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.pharos.broker.consumer.internal.feature.PullFeature;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -64,9 +67,13 @@ class ConsumingTest {
     }
 
     private void join(BrokerRig client, String clientId) throws Exception {
+        join(client, clientId, "CONSUME_PASSIVELY");
+    }
+
+    private void join(BrokerRig client, String clientId, String consumeType) throws Exception {
         Membership member = new Membership(
                 name,
-                "CONSUME_PASSIVELY",
+                consumeType,
                 "CLUSTERING",
                 null,
                 false,
@@ -110,6 +117,62 @@ class ConsumingTest {
         assertThat(commit(first, 9)).isZero();
         assertThat(commit(first, 3)).isZero();
         assertOffset(3);
+    }
+
+    @Test
+    void aPollingConsumerThatIsMovedByItsPullDoesNotCommitItsOldOffset() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        recreateTopic();
+        assertThat(pull(first, 10, 0).code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+
+        assertRepeatedCommitIsIgnored(10);
+    }
+
+    @Test
+    void aPollingConsumerThatIsMovedByADeletionDoesNotCommitItsOldOffset() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        pull(first, 8, 0);
+        var waiting = first.asking(
+                broker,
+                new PullMessage(false, name, name, 0, 10, 2, PullMessage.SUSPEND, 0, 60_000, null, 1, "TAG", null));
+        await().until(() ->
+                broker.features().feature(PullFeature.class).pulling().waiting() > 0);
+        recreateTopic();
+        assertThat(waiting.join().code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+
+        assertRepeatedCommitIsIgnored(10);
+    }
+
+    @Test
+    void aRejectedCommitOfAPollingConsumerStaysRejectedWhenItsPullsPassIt() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        recreateTopic();
+        commit(first, 7);
+        assertThat(pull(first, 10, 0).code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+
+        assertRepeatedCommitIsIgnored(7);
+    }
+
+    private void recreateTopic() throws Exception {
+        assertThat(second.ask(broker, new DeleteTopicInBroker(name)).code()).isZero();
+        for (int i = 0; i < 12; i++) {
+            assertThat(second.send(broker, name, "new" + i, "").code()).isZero();
+        }
+    }
+
+    /** The consumer fetches the whole new topic before its application takes a message. */
+    private void assertRepeatedCommitIsIgnored(long old) throws Exception {
+        for (int offset = 0; offset < 12; offset += 2) {
+            assertThat(BrokerRig.bodies(pull(first, offset, 0))).startsWith("new" + offset);
+        }
+        first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, old));
+        assertThat(first.ask(broker, new QueryConsumerOffset(name, name, 0, false))
+                        .code())
+                .isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+
+        first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, 2));
+        first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, old));
+        assertOffset(old);
     }
 
     @Test

@@ -190,7 +190,10 @@ public final class OffsetHandlers {
 
     private Reply update(UpdateConsumerOffset request, Caller caller, Exchange exchange) {
         try {
-            Reply reply = commit(request, caller);
+            // Clients repeat their commits one-way. One that waits for the response is the application's own.
+            boolean isStale = exchange.command().isOneWay()
+                    && offsets.positions().staleCommits().contains(caller, request.commitOffset());
+            Reply reply = isStale ? Reply.OK : commit(request, caller);
             // A consumer whose buffer is full does not pull, but still commits its offset.
             clients.asked(
                     request.consumerGroup(),

@@ -12,6 +12,7 @@ import io.pharos.broker.position.internal.Position;
 import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.position.internal.Redirect;
+import io.pharos.broker.position.internal.StaleCommits;
 import io.pharos.broker.position.internal.StartingGroups;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
@@ -31,6 +32,7 @@ final class GroupPositions implements Positions {
     final Generations generations;
 
     private final StartingGroups starting = new StartingGroups();
+    private final StaleCommits staleCommits;
     private final Offsets offsets;
     private final ProgressTable table;
     private final OffsetQuota quota;
@@ -45,6 +47,7 @@ final class GroupPositions implements Positions {
         this.quota = quota;
         this.bounds = bounds;
         this.clock = clock;
+        staleCommits = new StaleCommits(clock);
         // Without a commit log, the only break is the start.
         ends = bounds instanceof QueueEnds inLog ? inLog : (topic, queueId, at) -> bounds.endAtStart(topic, queueId);
         generations = new Generations(ends, clock, offsets::logHistory);
@@ -74,6 +77,9 @@ final class GroupPositions implements Positions {
         Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (redirect != null) {
+            if (redirect.reason() == Redirect.Reason.MESSAGES_LOST) {
+                staleCommits.movedFrom(caller, offset);
+            }
             return generations.redirected(caller, generation, offset, redirect);
         }
         generations.served(caller, generation, Math.max(offset, evidence.received()));
@@ -103,6 +109,11 @@ final class GroupPositions implements Positions {
     }
 
     @Override
+    public StaleCommits staleCommits() {
+        return staleCommits;
+    }
+
+    @Override
     public void followReset(String group, String topic, int queueId) {
         GroupTopic key = new GroupTopic(group, topic);
         long target = table.position(key, queueId).offset();
@@ -113,8 +124,12 @@ final class GroupPositions implements Positions {
     public CommitResult commit(Caller caller, long offset, boolean isContinuation) {
         long validTo = generations.validTo(caller, generations.evidence(caller), offset);
         Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
+        if (offset > validTo) {
+            staleCommits.rejected(caller, offset);
+        }
         CommitResult result = commit(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (result == CommitResult.STORED || result == CommitResult.UNCHANGED) {
+            staleCommits.forget(caller);
             offsets.movePops(caller.group(), caller.topic(), caller.queueId(), offset);
         }
         return result;
@@ -216,6 +231,7 @@ final class GroupPositions implements Positions {
 
     synchronized void maintain() {
         generations.history().renewDeletions(topic -> bounds.exists(topic, 0), clock.wallMillis());
+        staleCommits.expire();
         boolean isFull = !generations.expire();
         if (isFull && !wasFull) {
             LOG.warn("too many connections read queues after a break, further consumers are not moved back");

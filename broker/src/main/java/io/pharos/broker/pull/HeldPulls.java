@@ -1,9 +1,7 @@
 package io.pharos.broker.pull;
 
-import io.pharos.broker.position.internal.Redirect;
-import java.util.function.Supplier;
-import java.util.function.BiPredicate;
 import io.pharos.base.Clock;
+import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.queue.internal.LongPoll;
 import io.pharos.broker.queue.internal.LongPollQuota;
 import io.pharos.broker.queue.internal.LongPolls;
@@ -22,8 +20,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The long polls of pull consumers. Thread-safe. */
@@ -110,13 +111,18 @@ final class HeldPulls {
      * A topic's queues are gone, so its pulls continue at the start of a new topic of that name.
      *
      * @param pullsAgain selects the pulls that are to be sent again instead
+     * @param onMove is notified before a pull is moved
      */
-    void deleted(String topic, BiPredicate<PullMessage, Connection> pullsAgain) {
+    void deleted(
+            String topic, BiPredicate<PullMessage, Connection> pullsAgain, BiConsumer<PullMessage, Connection> onMove) {
         for (QueueName queue : polls.queues()) {
             if (queue.topic().equals(topic)) {
                 polls.removeIf(queue, Held.class, held -> pullsAgain.test(held.request, held.connection))
                         .forEach(Held::repeat);
-                polls.removeIf(queue, Held.class, held -> held.offset > 0).forEach(pull -> pull.moveTo(0));
+                for (Held pull : polls.removeIf(queue, Held.class, held -> held.offset > 0)) {
+                    onMove.accept(pull.request, pull.connection);
+                    pull.moveTo(0);
+                }
                 // These would receive the new topic's messages as those of the old generation.
                 polls.removeIf(queue, Held.class, held -> true).forEach(Held::release);
             }

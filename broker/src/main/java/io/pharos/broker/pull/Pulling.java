@@ -258,8 +258,20 @@ public final class Pulling implements ArrivalListener {
             PullGroups.@Nullable Subscribed subscribed,
             @Nullable String generation) {
         TagSelection tags = rules.selectionOf(request, connection, subscribed, filters);
+        Caller caller = callerOf(request, connection, subscribed, generation);
+        // The first access to a queue's files blocks on disk I/O, and a commit accesses them too.
+        return polls.source().isUnopened(request.topic(), request.queueId()) || positions.mayBlock(request, caller)
+                ? offload(disk, request, connection, () -> decide(request, caller, tags))
+                : decide(request, caller, tags);
+    }
+
+    private Caller callerOf(
+            PullMessage request,
+            Connection connection,
+            PullGroups.@Nullable Subscribed subscribed,
+            @Nullable String generation) {
         String group = request.consumerGroup();
-        Caller caller = new Caller(
+        return new Caller(
                 kindOf(group, subscribed),
                 connection,
                 positions.clientId(group, connection.id()),
@@ -267,10 +279,6 @@ public final class Pulling implements ArrivalListener {
                 group,
                 request.topic(),
                 request.queueId());
-        // The first access to a queue's files blocks on disk I/O, and a commit accesses them too.
-        return polls.source().isUnopened(request.topic(), request.queueId()) || positions.mayBlock(request, caller)
-                ? offload(disk, request, connection, () -> decide(request, caller, tags))
-                : decide(request, caller, tags);
     }
 
     private static Caller.Kind kindOf(String group, PullGroups.@Nullable Subscribed subscribed) {
@@ -349,7 +357,14 @@ public final class Pulling implements ArrivalListener {
         held.deleted(
                 topic,
                 (pull, connection) -> !pull.has(PullMessage.BULK)
-                        && kindOf(pull.consumerGroup(), rules.subscribed(pull, connection)) == Caller.Kind.BROADCAST);
+                        && kindOf(pull.consumerGroup(), rules.subscribed(pull, connection)) == Caller.Kind.BROADCAST,
+                (pull, connection) -> {
+                    if (!pull.has(PullMessage.BULK)) {
+                        positions.movedByDeletion(
+                                callerOf(pull, connection, rules.subscribed(pull, connection), null),
+                                pull.queueOffset());
+                    }
+                });
     }
 
     /**

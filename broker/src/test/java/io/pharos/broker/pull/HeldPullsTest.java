@@ -1,6 +1,5 @@
 package io.pharos.broker.pull;
 
-import io.pharos.protocol.frame.ResponseCode;
 import static io.pharos.broker.MessagingFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import io.pharos.broker.client.FakeConnection;
 import io.pharos.broker.pull.PullGroups.Subscribed;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.ResponseCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

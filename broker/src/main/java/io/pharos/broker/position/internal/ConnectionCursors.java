@@ -46,6 +46,13 @@ final class ConnectionCursors {
                 });
     }
 
+    void remove(long connectionId, long key) {
+        OfConnection known = connections.get(connectionId);
+        if (known != null && known.cursors.remove(key) != null) {
+            size.decrementAndGet();
+        }
+    }
+
     /** Raises an existing cursor. */
     void advance(long connectionId, long key, long offset) {
         OfConnection known = connections.get(connectionId);

@@ -31,6 +31,8 @@ public interface Positions {
 
     StartingGroups startingGroups();
 
+    StaleCommits staleCommits();
+
     /** Follows a pending reset for a pull that waits at its target. */
     void followReset(String group, String topic, int queueId);
 

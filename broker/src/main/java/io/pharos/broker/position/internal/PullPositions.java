@@ -20,6 +20,9 @@ public interface PullPositions {
         return false;
     }
 
+    /** A pull that waited at an offset is sent to the start, because its topic was deleted. */
+    default void movedByDeletion(Caller caller, long offset) {}
+
     /** Applies the commit that a pull carries, and decides on the pull. Returns null if it is served. */
     @Nullable
     Redirect decide(PullMessage pull, Caller caller);

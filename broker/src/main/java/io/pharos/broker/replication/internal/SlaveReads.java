@@ -1,8 +1,8 @@
 package io.pharos.broker.replication.internal;
 
-import io.pharos.broker.offset.internal.ReplicatedOffsets;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.offset.internal.ReplicatedOffsets;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
@@ -22,7 +22,12 @@ import java.util.function.Supplier;
 
 /** Adapts pull responses to replication: which replica to pull from next, and offsets that a slave has not reached. */
 public record SlaveReads(
-        MessageStore store, Groups groups, ReplicatedOffsets offsets, BooleanSupplier enabled, Supplier<ReplicationStatus> status, Scheduler timer)
+        MessageStore store,
+        Groups groups,
+        ReplicatedOffsets offsets,
+        BooleanSupplier enabled,
+        Supplier<ReplicationStatus> status,
+        Scheduler timer)
         implements Interceptor {
     private static final Duration LAG_PAUSE = Duration.ofMillis(200);
 
@@ -49,7 +54,9 @@ public record SlaveReads(
             }
         }
         return CompletableFuture.completedFuture(
-                reply.code() == ResponseCode.SUCCESS && enabled.getAsBoolean() ? suggestSlave(pull, exchange, reply) : reply);
+                reply.code() == ResponseCode.SUCCESS && enabled.getAsBoolean()
+                        ? suggestSlave(pull, exchange, reply)
+                        : reply);
     }
 
     private Reply suggestSlave(PullMessage pull, Exchange exchange, Reply reply) {

@@ -1,9 +1,9 @@
 package io.pharos.broker.position.internal;
 
-import static io.pharos.broker.position.internal.Redirect.Reason.MESSAGES_LOST;
 import static io.pharos.broker.position.internal.Caller.Kind.BROADCAST;
 import static io.pharos.broker.position.internal.Caller.Kind.POLL;
 import static io.pharos.broker.position.internal.Caller.Kind.PUSH;
+import static io.pharos.broker.position.internal.Redirect.Reason.MESSAGES_LOST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -81,6 +81,11 @@ final class PulledOffsets implements Progress, PullPositions {
     }
 
     @Override
+    public void movedByDeletion(Caller caller, long offset) {
+        positions.staleCommits().movedFrom(caller, offset);
+    }
+
+    @Override
     public @Nullable Redirect decide(PullMessage pull, Caller caller) {
         QueueName queue = new QueueName(caller.topic(), caller.queueId());
         long connectionId = caller.connection().id();

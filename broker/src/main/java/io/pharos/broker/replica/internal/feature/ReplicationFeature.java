@@ -232,7 +232,12 @@ public final class ReplicationFeature implements Feature {
         table.on(broker.pool(Pool.ADMIN), GetBrokerEpochs.SPEC, Handler.answering((request, exchange) -> epochs()));
         MessageStore store = storage.store();
         SlaveReads reads = new SlaveReads(
-                store, tables.groups(), tables.offsets(), () -> config.get().get(ReplicationKeys.SLAVE_READ_ENABLE), mode::status, timer);
+                store,
+                tables.groups(),
+                tables.offsets(),
+                () -> config.get().get(ReplicationKeys.SLAVE_READ_ENABLE),
+                mode::status,
+                timer);
         table.intercept(PullMessage.SPEC.code(), reads)
                 .intercept(PullMessage.LITE.code(), reads)
                 .intercept(
