@@ -10,8 +10,10 @@ import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.MessageSteps.Trace;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.Recall;
+import io.pharos.app.generated.step.ProducerSteps.RepeatSend;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.ProducerSteps.SendTimed;
 import io.pharos.app.generated.step.ProducerSteps.SendWithKey;
@@ -58,6 +60,13 @@ final class FoundPrograms {
                     new SendWithKey(QUEUE, "k"),
                     new SetDedupWindow(TOPIC, 10),
                     new SendWithKey(QUEUE, "k")),
+            single(
+                    "a trace shows the state of a message that was purged and sent again",
+                    SEND,
+                    PULL,
+                    new Purge(TOPIC, false),
+                    new RepeatSend(0),
+                    new Trace(TOPIC, 0)),
             single(
                     "a purge frees the idempotency keys of its messages",
                     new SetDedupWindow(TOPIC, 10),

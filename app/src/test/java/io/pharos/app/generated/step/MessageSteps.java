@@ -77,6 +77,11 @@ public final class MessageSteps {
                         !copies.isEmpty());
             }
             if (copies.size() == 1) {
+                // A timeline also has the expired copies of a repeated send. Each has a state, and they come first.
+                boolean hasExpiredCopies = events.stream()
+                                .filter(event -> event.event().equals("stored"))
+                                .count()
+                        > 1;
                 for (Group group : world.model.groups()) {
                     check(
                             group,
@@ -85,17 +90,20 @@ public final class MessageSteps {
                             events.stream()
                                     .filter(event -> group.name().equals(event.group()))
                                     .map(MessageTrace.Step::event)
-                                    .toList());
+                                    .toList(),
+                            hasExpiredCopies);
                 }
             }
         }
 
         /** The state of a message that the group has never failed. */
-        private static void check(Group group, Queue queue, Message message, List<String> events) {
+        private static void check(
+                Group group, Queue queue, Message message, List<String> all, boolean hasExpiredCopies) {
             Position position = group.position(queue);
-            if (position == null || events.contains("retried") || events.contains("dead")) {
+            if (position == null || all.contains("retried") || all.contains("dead")) {
                 return;
             }
+            List<String> events = hasExpiredCopies ? all.subList(Math.max(0, all.size() - 1), all.size()) : all;
             Rule.TRACE.expect(
                     "whether " + group.name() + " has passed " + message + " by " + events,
                     events.contains("consumed") || events.contains("passed"),
