@@ -153,6 +153,30 @@ class ConsumingTest {
         assertRepeatedCommitIsIgnored(7);
     }
 
+    @Test
+    void aPollingConsumerThatWorksThroughItsOldBufferCommitsNoneOfIt() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        recreateTopic();
+        commit(first, 3);
+        assertThat(pull(first, 10, 0).code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+
+        assertRepeatedCommitIsIgnored(8);
+    }
+
+    @Test
+    void aPollingConsumerThatHasCaughtUpBelowItsOldOffsetCommits() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        recreateTopic();
+        assertThat(pull(first, 50, 0).code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        for (int offset = 0; offset < 12; offset += 2) {
+            pull(first, offset, 0);
+        }
+
+        first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, 12));
+
+        assertOffset(12);
+    }
+
     private void recreateTopic() throws Exception {
         assertThat(second.ask(broker, new DeleteTopicInBroker(name)).code()).isZero();
         for (int i = 0; i < 12; i++) {

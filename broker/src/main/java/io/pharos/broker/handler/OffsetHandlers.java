@@ -192,7 +192,7 @@ public final class OffsetHandlers {
         try {
             // Clients repeat their commits one-way. One that waits for the response is the application's own.
             boolean isStale = exchange.command().isOneWay()
-                    && offsets.positions().staleCommits().contains(caller, request.commitOffset());
+                    && offsets.positions().staleCommits().isStale(caller, request.commitOffset());
             Reply reply = isStale ? Reply.OK : commit(request, caller);
             // A consumer whose buffer is full does not pull, but still commits its offset.
             clients.asked(

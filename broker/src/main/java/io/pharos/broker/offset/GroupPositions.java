@@ -47,10 +47,10 @@ final class GroupPositions implements Positions {
         this.quota = quota;
         this.bounds = bounds;
         this.clock = clock;
-        staleCommits = new StaleCommits(clock);
         // Without a commit log, the only break is the start.
         ends = bounds instanceof QueueEnds inLog ? inLog : (topic, queueId, at) -> bounds.endAtStart(topic, queueId);
         generations = new Generations(ends, clock, offsets::logHistory);
+        staleCommits = new StaleCommits(caller -> generations.evidence(caller).received(), clock);
     }
 
     @Override
@@ -129,7 +129,6 @@ final class GroupPositions implements Positions {
         }
         CommitResult result = commit(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (result == CommitResult.STORED || result == CommitResult.UNCHANGED) {
-            staleCommits.forget(caller);
             offsets.movePops(caller.group(), caller.topic(), caller.queueId(), offset);
         }
         return result;
