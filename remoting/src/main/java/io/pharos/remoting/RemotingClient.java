@@ -94,7 +94,7 @@ public final class RemotingClient implements AutoCloseable {
             throws IOException {
         this.config = config;
         TlsClientConfig tlsConfig = config.tls();
-        this.tls = tlsConfig == null ? null : TlsContexts.ofClient(tlsConfig);
+        this.tls = tlsConfig == null ? null : TlsContexts.ofClient(tlsConfig, clock);
         this.shared = new Shared(
                 new FrameFormat(config.serializeType()),
                 new Dispatcher(table, new LogLimiter(clock, "requests that failed", Duration.ofSeconds(10), 20)),

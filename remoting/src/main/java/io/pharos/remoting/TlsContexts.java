@@ -8,21 +8,18 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.netty.util.ReferenceCountUtil;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.remoting.internal.PemFiles;
+import io.pharos.remoting.internal.TlsFiles;
+import io.pharos.remoting.internal.TlsFiles.KeyAndChain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.PrivateKey;
-import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,14 +47,11 @@ final class TlsContexts {
 
     private final AtomicBoolean warned = new AtomicBoolean();
     private final @Nullable TlsConfig config;
-    private final Clock clock;
-    private volatile @Nullable SslContext current;
-    private volatile @Nullable Instant expiry;
-    private byte[] tried = new byte[0];
+    private final @Nullable TlsFiles<SslContext> files;
     private @Nullable CompletableFuture<SslContext> selfSigned;
 
-    private TlsContexts(@Nullable TlsConfig config, Clock clock) {
-        this.clock = clock;
+    private TlsContexts(@Nullable TlsConfig config, @Nullable TlsFiles<SslContext> files) {
+        this.files = files;
         this.config = config;
     }
 
@@ -71,18 +65,19 @@ final class TlsContexts {
             @Nullable TlsConfig config, Clock clock, Scheduler scheduler, Consumer<Scheduler.Cancellation> tasks)
             throws IOException {
         ignoreServerNames();
-        TlsContexts contexts = new TlsContexts(config, clock);
+        TlsFiles<SslContext> files = null;
         if (config != null && config.mode() != TlsMode.DISABLED && config.certificate() != null) {
             try {
-                contexts.tried = contexts.fingerprint(config);
-                KeyAndChain own = KeyAndChain.of(config);
-                contexts.current = build(config, own);
-                contexts.expiry = own.expiry();
+                files = new TlsFiles<>(
+                        new TlsFiles.Source(config.certificate(), config.key(), config.keyPassword(), config.trust()),
+                        clock,
+                        (own, authorities) -> build(config, Objects.requireNonNull(own), authorities));
             } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
                 throw new IOException("TLS files of " + config + " can't be used: " + unusable, unusable);
             }
-            tasks.accept(scheduler.every(POLL, contexts::reloadIfChanged));
+            tasks.accept(scheduler.every(POLL, files::refresh));
         }
+        TlsContexts contexts = new TlsContexts(config, files);
         if (config != null && config.mode() == TlsMode.ENFORCING) {
             CompletableFuture<?> unused = contexts.prepare();
         }
@@ -102,16 +97,15 @@ final class TlsContexts {
 
     /** Generates the self-signed certificate in the background, if one is needed. */
     CompletableFuture<?> prepare() {
-        boolean needed = config != null && config.mode() != TlsMode.DISABLED && current == null;
+        boolean needed = config != null && config.mode() != TlsMode.DISABLED && files == null;
         return needed ? selfSigned() : CompletableFuture.completedFuture(null);
     }
 
-    /** The context of a client; always the JDK's TLS, as Apache RocketMQ's clients. */
-    static Supplier<SslContext> ofClient(TlsClientConfig config) throws IOException {
+    /** The context of a client; always the JDK's TLS, as Apache RocketMQ's clients. Each call reads the files. */
+    static Supplier<SslContext> ofClient(TlsClientConfig config, Clock clock) throws IOException {
         Supplier<SSLContext> own = config.context();
         if (own == null) {
-            SslContext fromFiles = fromFiles(config);
-            return () -> fromFiles;
+            return fromFiles(config, clock)::refresh;
         }
         return () -> new JdkSslContext(
                 own.get(),
@@ -124,36 +118,39 @@ final class TlsContexts {
                 false);
     }
 
-    private static SslContext fromFiles(TlsClientConfig config) throws IOException {
+    private static TlsFiles<SslContext> fromFiles(TlsClientConfig config, Clock clock) throws IOException {
+        TlsFiles.Source source = new TlsFiles.Source(
+                config.certificate(), config.key(), config.keyPassword(), config.authServer() ? config.trust() : null);
         try {
-
-            SslContextBuilder builder = SslContextBuilder.forClient()
-                    .sslProvider(SslProvider.JDK)
-                    .protocols(config.protocols().isEmpty() ? MODERN : config.protocols());
-            if (!config.ciphers().isEmpty()) {
-                builder.ciphers(config.ciphers());
-            }
-            Path trust = config.trust();
-            if (!config.authServer()) {
-                builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            } else if (trust != null) {
-                builder.trustManager(PemFiles.certificates(Files.readAllBytes(trust)));
-            }
-            if (config.certificate() != null || config.key() != null) {
-                KeyAndChain own = KeyAndChain.read(config.certificate(), config.key(), config.keyPassword());
-                builder.keyManager(own.key(), own.chain());
-            }
-            return builder.build();
+            return new TlsFiles<>(source, clock, (own, authorities) -> buildClient(config, own, authorities));
         } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
             throw new IOException("TLS files of " + config + " can't be used: " + unusable, unusable);
         }
     }
 
+    private static SslContext buildClient(
+            TlsClientConfig config, @Nullable KeyAndChain own, List<X509Certificate> authorities) throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .protocols(config.protocols().isEmpty() ? MODERN : config.protocols());
+        if (!config.ciphers().isEmpty()) {
+            builder.ciphers(config.ciphers());
+        }
+        if (!config.authServer()) {
+            builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+        } else if (!authorities.isEmpty()) {
+            builder.trustManager(authorities);
+        }
+        if (own != null) {
+            builder.keyManager(own.key(), own.chain());
+        }
+        return builder.build();
+    }
+
     /** The context for the next connection. A self-signed one is generated now, unless it was prepared. */
     CompletableFuture<SslContext> current() {
-        SslContext configured = current;
-        if (configured != null) {
-            return CompletableFuture.completedFuture(configured);
+        if (files != null) {
+            return CompletableFuture.completedFuture(files.current());
         }
         if (!warned.getAndSet(true)) {
             LOG.warn(
@@ -175,46 +172,23 @@ final class TlsContexts {
         try {
             SelfSignedCertificate own =
                     SelfSignedCertificate.generate(tls.ciphers().stream().anyMatch(cipher -> cipher.contains("RSA")));
-            return build(tls, new KeyAndChain(own.key(), List.of(own.certificate())));
+            Path trust = tls.trust();
+            return build(
+                    tls,
+                    new KeyAndChain(own.key(), List.of(own.certificate())),
+                    trust == null ? List.of() : List.of(PemFiles.certificates(Files.readAllBytes(trust))));
         } catch (GeneralSecurityException | IOException failure) {
             throw new CompletionException(failure);
         }
     }
 
-    private synchronized void reloadIfChanged() {
-        if (config == null) {
-            return;
-        }
-        try {
-            byte[] now = fingerprint(config);
-            if (Arrays.equals(now, tried)) {
-                return;
-            }
-            tried = now;
-            KeyAndChain own = KeyAndChain.of(config);
-            if (own.expiry().toEpochMilli() < clock.wallMillis()) {
-                throw new CertificateExpiredException("it has expired at " + own.expiry());
-            }
-            SslContext fresh = build(config, own);
-            expiry = own.expiry();
-            SslContext old = current;
-            current = fresh;
-            ReferenceCountUtil.release(old);
-            LOG.info("TLS certificate reloaded certificate=[{}]", config.certificate());
-        } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
-            LOG.warn(
-                    "TLS files changed but can't be used, the old ones stay certificate=[{}] reason=[{}]",
-                    config.certificate(),
-                    String.valueOf(unusable));
-        }
-    }
-
     /** When the configured certificate that is in use ends; empty without one. */
     Optional<Instant> expiry() {
-        return Optional.ofNullable(expiry);
+        return Optional.ofNullable(files).flatMap(TlsFiles::expiry);
     }
 
-    private static SslContext build(TlsConfig config, KeyAndChain own) throws IOException, GeneralSecurityException {
+    private static SslContext build(TlsConfig config, KeyAndChain own, List<X509Certificate> authorities)
+            throws IOException {
         SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain())
                 .sslProvider(SslProvider.JDK)
                 .protocols(config.protocols().isEmpty() ? MODERN : config.protocols())
@@ -222,46 +196,11 @@ final class TlsContexts {
         if (!config.ciphers().isEmpty()) {
             builder.ciphers(config.ciphers());
         }
-        Path trust = config.trust();
-        if (trust != null) {
-            builder.trustManager(PemFiles.certificates(Files.readAllBytes(trust)));
+        if (!authorities.isEmpty()) {
+            builder.trustManager(authorities);
         } else if (config.clientAuth() != TlsClientAuth.NONE) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         }
         return builder.build();
-    }
-
-    private byte[] fingerprint(TlsConfig files) throws IOException, GeneralSecurityException {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        for (Path file : Arrays.asList(files.certificate(), files.key(), files.trust())) {
-            if (file != null) {
-                byte[] content = Files.readAllBytes(file);
-                digest.update((byte) content.length);
-                digest.update(content);
-            }
-        }
-        return digest.digest();
-    }
-
-    /** The private key and certificate chain of one side. */
-    private record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
-        static KeyAndChain of(TlsConfig config) throws IOException, GeneralSecurityException {
-            return read(config.certificate(), config.key(), config.keyPassword());
-        }
-
-        Instant expiry() {
-            return chain.get(0).getNotAfter().toInstant();
-        }
-
-        static KeyAndChain read(@Nullable Path certificateFile, @Nullable Path keyFile, @Nullable String password)
-                throws IOException, GeneralSecurityException {
-            if (certificateFile == null || keyFile == null) {
-                throw new IOException("a certificate needs a key; both files must be named");
-            }
-            X509Certificate[] chain = PemFiles.certificates(Files.readAllBytes(certificateFile));
-            PrivateKey key = PemFiles.privateKey(Files.readAllBytes(keyFile), password);
-            PemFiles.requirePair(chain[0], key);
-            return new KeyAndChain(key, List.of(chain));
-        }
     }
 }

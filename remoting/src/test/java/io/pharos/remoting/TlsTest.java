@@ -3,6 +3,11 @@ package io.pharos.remoting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.pharos.base.Clock;
 import io.pharos.testkit.ManualClock;
@@ -116,6 +121,100 @@ class TlsTest {
         TestCertificate.create(directory, "a", end.plusSeconds(1));
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(contexts.expiry()).contains(end.plusSeconds(1));
+    }
+
+    @Test
+    void futureCertificateIsServedFromItsStart() throws Exception {
+        Instant end = Instant.parse("2100-01-01T00:00:00Z");
+        ManualClock clock = new ManualClock();
+        ManualScheduler scheduler = new ManualScheduler(clock);
+        TlsConfig files = config(TlsMode.PERMISSIVE, TestCertificate.create(directory, "a", end));
+        TlsContexts contexts = TlsContexts.ofServer(files, clock, scheduler, task -> {});
+
+        TestCertificate.create(directory, "a", Instant.ofEpochMilli(clock.wallMillis() + 10_000), end.plusSeconds(1));
+        scheduler.advance(Duration.ofSeconds(8));
+        assertThat(contexts.expiry()).contains(end);
+
+        scheduler.advance(Duration.ofSeconds(3));
+        assertThat(contexts.expiry()).contains(end.plusSeconds(1));
+    }
+
+    @Test
+    void runningClientUsesRenewedFilesAndSurvivesMissingOnes() throws Exception {
+        TestCertificate first = TestCertificate.create(directory, "a");
+        TlsClientConfig files =
+                TlsClientConfig.trusting(first.certificate()).withCertificate(first.certificate(), first.key());
+        ManualScheduler scheduler = new ManualScheduler(new ManualClock());
+        try (RemotingClient client = new RemotingClient(
+                "tls-client", RemotingClientConfig.DEFAULT.withTls(files), Clock.system(), scheduler)) {
+            TestCertificate renewed = TestCertificate.create(directory, "a");
+            TlsConfig mutual = new TlsConfig(
+                    TlsMode.ENFORCING,
+                    renewed.certificate(),
+                    renewed.key(),
+                    null,
+                    TlsClientAuth.REQUIRE,
+                    renewed.certificate(),
+                    List.of(),
+                    List.of());
+            try (Rig one = new Rig(config -> config.tls(mutual));
+                    Rig two = new Rig(config -> config.tls(mutual))) {
+                for (Rig server : List.of(one, two)) {
+                    assertThat(Ping.textOf(client.call(server.address, Ping.echo("secure"), Duration.ofSeconds(50))
+                                    .get(60, TimeUnit.SECONDS)))
+                            .isEqualTo("secure");
+                    Files.deleteIfExists(renewed.key());
+                }
+            }
+        }
+    }
+
+    @Test
+    void peerOfARemovedAuthorityCannotResumeItsSession() throws Exception {
+        TestCertificate server = TestCertificate.create(directory, "server");
+        TestCertificate former = TestCertificate.create(directory, "former");
+        Path trusted = Files.copy(former.certificate(), directory.resolve("trusted.pem"));
+        TlsConfig mutual = new TlsConfig(
+                TlsMode.ENFORCING,
+                server.certificate(),
+                server.key(),
+                null,
+                TlsClientAuth.REQUIRE,
+                trusted,
+                List.of(),
+                List.of());
+        ManualScheduler scheduler = new ManualScheduler(new ManualClock());
+        TlsContexts contexts = TlsContexts.ofServer(mutual, Clock.system(), scheduler, task -> {});
+        SslContext peer = TlsContexts.ofClient(
+                        TlsClientConfig.trustingAnybody().withCertificate(former.certificate(), former.key()),
+                        Clock.system())
+                .get();
+        assertThat(connects(peer, contexts.current().get())).isTrue();
+
+        Files.copy(server.certificate(), trusted, StandardCopyOption.REPLACE_EXISTING);
+        scheduler.advance(Duration.ofSeconds(1));
+
+        assertThat(connects(peer, contexts.current().get())).isFalse();
+    }
+
+    /** Runs a handshake in memory. The client offers its last session with this server. */
+    private static boolean connects(SslContext client, SslContext server) {
+        SslHandler accepting = server.newHandler(ByteBufAllocator.DEFAULT);
+        EmbeddedChannel inbound = new EmbeddedChannel(accepting);
+        EmbeddedChannel outbound = new EmbeddedChannel(client.newHandler(ByteBufAllocator.DEFAULT, "server", 1));
+        try {
+            while (!outbound.outboundMessages().isEmpty()
+                    || !inbound.outboundMessages().isEmpty()) {
+                EmbeddedChannel from = outbound.outboundMessages().isEmpty() ? inbound : outbound;
+                (from.equals(inbound) ? outbound : inbound).writeInbound(from.<Object>readOutbound());
+            }
+            return accepting.handshakeFuture().isSuccess();
+        } catch (DecoderException refused) {
+            return false;
+        } finally {
+            inbound.releaseOutbound();
+            outbound.releaseOutbound();
+        }
     }
 
     @Test

@@ -45,6 +45,12 @@ public record TestCertificate(Path certificate, Path key, KeyPair pair) {
     /** The same with an end. */
     public static TestCertificate create(Path directory, String name, Instant expiry)
             throws GeneralSecurityException, IOException, OperatorCreationException {
+        return create(directory, name, Instant.parse("2020-01-01T00:00:00Z"), expiry);
+    }
+
+    /** The same with a start and an end. */
+    public static TestCertificate create(Path directory, String name, Instant start, Instant expiry)
+            throws GeneralSecurityException, IOException, OperatorCreationException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair pair = generator.generateKeyPair();
@@ -52,7 +58,7 @@ public record TestCertificate(Path certificate, Path key, KeyPair pair) {
         byte[] der = new X509v3CertificateBuilder(
                         subject,
                         BigInteger.valueOf(new SecureRandom().nextLong() & Long.MAX_VALUE),
-                        Date.from(Instant.parse("2020-01-01T00:00:00Z")),
+                        Date.from(start),
                         Date.from(expiry),
                         subject,
                         SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()))

@@ -118,7 +118,7 @@ public final class Controller implements AutoCloseable {
             elector = new Elector(new RaftStore(), known, this::execute, clock, this::refusesConnections);
             PeerFilter filter = new PeerFilter(
                     membership::voters, allowed, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
-            var tls = RaftTls.of(config, new LogLimiter(clock, "refused Raft certificates", CHECK_PERIOD, 1));
+            var tls = RaftTls.of(config, clock, new LogLimiter(clock, "refused Raft certificates", CHECK_PERIOD, 1));
             Path raft = root.resolve("ratis");
             formation = new Formation(
                     membership,

@@ -1,98 +1,58 @@
 package io.pharos.controller.internal;
 
-import io.pharos.remoting.internal.PemFiles;
+import io.pharos.base.Clock;
+import io.pharos.remoting.internal.TlsFiles;
+import io.pharos.remoting.internal.TlsFiles.KeyAndChain;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The key and the trusted authorities of the Raft port. Changed files apply to the next handshake. Thread-safe. */
 final class RaftCertificates {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftCertificates.class);
-
-    private final List<Path> files;
-    private final @Nullable String password;
-    private List<ByteBuffer> tried;
-    private Managers current;
+    private final TlsFiles<Managers> files;
 
     /** The JDK's managers for one state of the files. */
     record Managers(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {}
 
     /** Throws if the files cannot be used. */
-    RaftCertificates(Settings config) throws IOException {
-        files = Stream.of(ServerKeys.TLS_CERTIFICATE, ServerKeys.TLS_KEY, ServerKeys.TLS_TRUST)
-                .map(key -> Path.of(config.get(key)))
-                .toList();
-        password = config.get(ServerKeys.TLS_PASSWORD).isEmpty() ? null : config.get(ServerKeys.TLS_PASSWORD);
+    RaftCertificates(Settings config, Clock clock) throws IOException {
+        TlsFiles.Source source = new TlsFiles.Source(
+                Path.of(config.get(ServerKeys.TLS_CERTIFICATE)),
+                Path.of(config.get(ServerKeys.TLS_KEY)),
+                config.get(ServerKeys.TLS_PASSWORD).isEmpty() ? null : config.get(ServerKeys.TLS_PASSWORD),
+                Path.of(config.get(ServerKeys.TLS_TRUST)));
         try {
-            tried = read(files);
-            current = load(tried, password);
+            files = new TlsFiles<>(source, clock, (own, trusted) -> build(Objects.requireNonNull(own), trusted));
         } catch (GeneralSecurityException | IOException unusable) {
-            throw new IOException("the TLS files of the Raft port " + files + " cannot be used: " + unusable, unusable);
+            throw new IOException(
+                    "the TLS files of the Raft port " + source + " cannot be used: " + unusable, unusable);
         }
     }
 
-    synchronized Managers current() {
-        try {
-            List<ByteBuffer> contents = read(files);
-            if (!contents.equals(tried)) {
-                tried = contents;
-                current = load(contents, password);
-                LOG.info("TLS files of the Raft port reloaded files=[{}]", files);
-            }
-        } catch (GeneralSecurityException | IOException unusable) {
-            LOG.warn(
-                    "TLS files of the Raft port cannot be used, the old ones stay reason=[{}]",
-                    String.valueOf(unusable));
-        }
-        return current;
+    Managers current() {
+        return files.refresh();
     }
 
-    private static List<ByteBuffer> read(List<Path> files) {
-        List<ByteBuffer> contents = new ArrayList<>();
-        for (Path file : files) {
-            try {
-                contents.add(ByteBuffer.wrap(Files.readAllBytes(file)));
-            } catch (IOException unreadable) {
-                // An empty content fails to load once, instead of logging at each handshake.
-                contents.add(ByteBuffer.allocate(0));
-            }
-        }
-        return contents;
-    }
-
-    private static Managers load(List<ByteBuffer> contents, @Nullable String password)
+    private static Managers build(KeyAndChain identity, List<X509Certificate> trusted)
             throws IOException, GeneralSecurityException {
-        if (!contents.stream().allMatch(ByteBuffer::hasRemaining)) {
-            throw new IOException("a file is missing, unreadable or empty");
-        }
-        X509Certificate[] chain = PemFiles.certificates(contents.get(0).array());
-        PrivateKey key = PemFiles.privateKey(contents.get(1).array(), password);
-        PemFiles.requirePair(chain[0], key);
         char[] inMemory = "unused".toCharArray();
         KeyStore own = emptyStore();
-        own.setKeyEntry("own", key, inMemory, chain);
+        own.setKeyEntry("own", identity.key(), inMemory, identity.chain().toArray(X509Certificate[]::new));
         KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
         keys.init(own, inMemory);
 
         KeyStore authorities = emptyStore();
-        for (X509Certificate authority : PemFiles.certificates(contents.get(2).array())) {
+        for (X509Certificate authority : trusted) {
             authorities.setCertificateEntry("authority-" + authorities.size(), authority);
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

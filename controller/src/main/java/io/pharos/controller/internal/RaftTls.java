@@ -1,5 +1,6 @@
 package io.pharos.controller.internal;
 
+import io.pharos.base.Clock;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.internal.CertificateNames;
@@ -31,11 +32,11 @@ final class RaftTls {
     private RaftTls() {}
 
     /** Null if the Raft port uses plaintext. */
-    static @Nullable GrpcTlsConfig of(Settings config, LogLimiter logLimiter) throws IOException {
+    static @Nullable GrpcTlsConfig of(Settings config, Clock clock, LogLimiter logLimiter) throws IOException {
         if (!config.get(ControllerKeys.RAFT_TLS)) {
             return null;
         }
-        RaftCertificates certificates = new RaftCertificates(config);
+        RaftCertificates certificates = new RaftCertificates(config, clock);
         List<String> protocols = list(config.get(ServerKeys.TLS_PROTOCOLS));
         List<String> ciphers = list(config.get(ServerKeys.TLS_CIPHERS));
         GrpcTlsConfig.Builder tls = GrpcTlsConfig.newBuilder()
@@ -133,6 +134,11 @@ final class RaftTls {
             this.logLimiter = logLimiter;
         }
 
+        /** A resumed session skips these checks, so it would admit a peer whose authority has since been removed. */
+        private static void preventResumption(SSLEngine engine) {
+            engine.getHandshakeSession().invalidate();
+        }
+
         private void check(X509Certificate[] chain, Check check) throws CertificateException {
             try {
                 check.by(certificates.current().trust());
@@ -164,6 +170,7 @@ final class RaftTls {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
                 throws CertificateException {
+            preventResumption(engine);
             checkClientTrusted(chain, authType);
         }
 
@@ -181,6 +188,7 @@ final class RaftTls {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
                 throws CertificateException {
+            preventResumption(engine);
             if (verifyHostName) {
                 check(chain, trust -> trust.checkServerTrusted(chain, authType, engine));
             } else {

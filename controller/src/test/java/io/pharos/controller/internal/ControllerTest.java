@@ -262,8 +262,38 @@ class ControllerTest {
         }
     }
 
-    /** An HTTP/2 server sends its settings once it has accepted the handshake. */
+    @Test
+    void peerOfARemovedAuthorityCannotResumeItsTlsSession() throws Exception {
+        TestCertificate own = TestCertificate.create(folder, "controller");
+        TestCertificate former = TestCertificate.create(folder, "former");
+        Path trusted = Files.writeString(
+                folder.resolve("trusted.pem"),
+                Files.readString(own.certificate()) + Files.readString(former.certificate()));
+        startAll(raftTls(own, trusted));
+        register("g", 1);
+        Map<String, SSLContext> peers = Map.of("TLSv1.2", context(own, former), "TLSv1.3", context(own, former));
+        for (var peer : peers.entrySet()) {
+            assertThat(raftPortAccepts(peer.getValue(), peer.getKey()))
+                    .as(peer.getKey())
+                    .isTrue();
+        }
+
+        Files.writeString(trusted, Files.readString(own.certificate()));
+
+        List<String> accepted = new ArrayList<>();
+        for (var peer : peers.entrySet()) {
+            if (raftPortAccepts(peer.getValue(), peer.getKey())) {
+                accepted.add(peer.getKey());
+            }
+        }
+        assertThat(accepted).isEmpty();
+    }
+
     private boolean raftPortAccepts(TestCertificate server, TestCertificate shown) throws Exception {
+        return raftPortAccepts(context(server, shown), "TLSv1.3");
+    }
+
+    private static SSLContext context(TestCertificate server, TestCertificate shown) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setCertificateEntry("server", PemFiles.certificates(Files.readAllBytes(server.certificate()))[0]);
@@ -281,9 +311,15 @@ class ControllerTest {
         trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return context;
+    }
+
+    /** An HTTP/2 server sends its settings once it has accepted the handshake. */
+    private boolean raftPortAccepts(SSLContext context, String protocol) throws Exception {
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory()
                 .createSocket("127.0.0.1", Voters.of(settings(0)).raftPort())) {
             SSLParameters parameters = socket.getSSLParameters();
+            parameters.setProtocols(new String[] {protocol});
             parameters.setApplicationProtocols(new String[] {"h2"});
             socket.setSSLParameters(parameters);
             socket.setSoTimeout(60_000);
