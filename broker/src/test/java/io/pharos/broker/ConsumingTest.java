@@ -71,10 +71,14 @@ class ConsumingTest {
     }
 
     private void join(BrokerRig client, String clientId, String consumeType) throws Exception {
+        join(client, clientId, consumeType, "CLUSTERING");
+    }
+
+    private void join(BrokerRig client, String clientId, String consumeType, String model) throws Exception {
         Membership member = new Membership(
                 name,
                 consumeType,
-                "CLUSTERING",
+                model,
                 null,
                 false,
                 new TreeMap<>(Map.of(name, Subscription.toTags(name, "*", 1))));
@@ -175,6 +179,18 @@ class ConsumingTest {
         first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, 12));
 
         assertOffset(12);
+    }
+
+    @Test
+    void aPollingBroadcastConsumerDoesNotRestartAtItsOldOffset() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY", "BROADCASTING");
+        recreateTopic();
+        assertThat(pull(first, 10, 0).code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(BrokerRig.bodies(pull(first, 0, 0))).startsWith("new0");
+
+        join(second, "a", "CONSUME_ACTIVELY", "BROADCASTING");
+
+        assertThat(PullMessage.Answer.from(pull(second, 10, 0).ext()).nextOffset()).isZero();
     }
 
     private void recreateTopic() throws Exception {

@@ -77,6 +77,24 @@ class ReusedOffsetsTest {
         assertMovedBack(rig.start(1, "tieredBackup", "true"), !controlled);
     }
 
+    /** The broker cannot tell this start from an ordinary one. */
+    @Test
+    void litePullConsumerIsMovedBackAfterAStartFromTheCopyOfAStoppedBroker() throws Exception {
+        group = new GroupRig(folder, false);
+        try (Broker copy = group.start(0)) {
+            send(copy, "old", 2);
+        }
+        Broker broker = group.start(0);
+        send(broker, "new", 8);
+
+        Command moved = group.rig.ask(
+                broker,
+                new PullMessage(false, "g", "T", 0, 7, 32, PullMessage.SUBSCRIPTION | 0x10, 0, 0, "*", 1, "TAG", null));
+
+        assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(PullMessage.Answer.from(moved.ext()).nextOffset()).isEqualTo(2);
+    }
+
     @Test
     void consumerThatIsSentToASlaveAfterABreakCommitsWhatItReadsThere() throws Exception {
         group = new GroupRig(folder, false);

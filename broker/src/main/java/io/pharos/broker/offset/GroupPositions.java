@@ -50,7 +50,7 @@ final class GroupPositions implements Positions {
         // Without a commit log, the only break is the start.
         ends = bounds instanceof QueueEnds inLog ? inLog : (topic, queueId, at) -> bounds.endAtStart(topic, queueId);
         generations = new Generations(ends, clock, offsets::logHistory);
-        staleCommits = new StaleCommits(caller -> generations.evidence(caller).received(), clock);
+        staleCommits = new StaleCommits(generations::received, clock);
     }
 
     @Override
@@ -77,9 +77,6 @@ final class GroupPositions implements Positions {
         Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (redirect != null) {
-            if (redirect.reason() == Redirect.Reason.MESSAGES_LOST) {
-                staleCommits.movedFrom(caller, offset);
-            }
             return generations.redirected(caller, generation, offset, redirect);
         }
         generations.served(caller, generation, Math.max(offset, evidence.received()));
@@ -111,6 +108,12 @@ final class GroupPositions implements Positions {
     @Override
     public StaleCommits staleCommits() {
         return staleCommits;
+    }
+
+    @Override
+    public void pollerMovedFrom(Caller caller, long offset) {
+        staleCommits.movedFrom(caller, offset);
+        generations.keepsOffset(caller, generation(caller.topic()), offset);
     }
 
     @Override

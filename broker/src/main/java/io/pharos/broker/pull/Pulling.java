@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 public final class Pulling implements ArrivalListener {
     private static final Duration EARLY_CHECK_PERIOD = Duration.ofMillis(250);
     private static final String TOOLS_GROUP = "TOOLS_CONSUMER";
+
+    /** Set by Apache RocketMQ's lite pull consumers. Those of 4.9 send it in an ordinary pull. */
+    private static final int LITE_PULL_FLAG = 0x10;
+
     private static final int RETAINED_PER_PULL = 600;
     private static final Duration MAX_HOLD = Duration.ofMinutes(2);
 
@@ -272,7 +276,7 @@ public final class Pulling implements ArrivalListener {
             @Nullable String generation) {
         String group = request.consumerGroup();
         return new Caller(
-                kindOf(group, subscribed),
+                kindOf(request, subscribed),
                 connection,
                 positions.clientId(group, connection.id()),
                 generation,
@@ -281,13 +285,15 @@ public final class Pulling implements ArrivalListener {
                 request.queueId());
     }
 
-    private static Caller.Kind kindOf(String group, PullGroups.@Nullable Subscribed subscribed) {
+    private static Caller.Kind kindOf(PullMessage request, PullGroups.@Nullable Subscribed subscribed) {
         if (subscribed != null && subscribed.sharing()) {
             return Caller.Kind.PUSH;
-        } else if (group.equals(TOOLS_GROUP)) {
+        } else if (request.consumerGroup().equals(TOOLS_GROUP)) {
             return Caller.Kind.TOOL;
+        } else if (subscribed != null && subscribed.broadcasting()) {
+            return Caller.Kind.BROADCAST;
         }
-        return subscribed != null && subscribed.broadcasting() ? Caller.Kind.BROADCAST : Caller.Kind.POLL;
+        return request.lite() || request.has(LITE_PULL_FLAG) ? Caller.Kind.LITE_PULL : Caller.Kind.POLL;
     }
 
     private CompletionStage<Reply> decide(PullMessage request, Caller caller, TagSelection tags) {
@@ -357,7 +363,7 @@ public final class Pulling implements ArrivalListener {
         held.deleted(
                 topic,
                 (pull, connection) -> !pull.has(PullMessage.BULK)
-                        && kindOf(pull.consumerGroup(), rules.subscribed(pull, connection)) == Caller.Kind.BROADCAST,
+                        && kindOf(pull, rules.subscribed(pull, connection)) == Caller.Kind.BROADCAST,
                 (pull, connection) -> {
                     if (!pull.has(PullMessage.BULK)) {
                         positions.movedByDeletion(

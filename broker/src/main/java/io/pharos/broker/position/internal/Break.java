@@ -31,11 +31,19 @@ public record Break(String generation, Cause cause, long logOffset, long millis)
         return nowMillis - millis < DOUBT.toMillis();
     }
 
-    /** Whether it casts doubt on the offset of a caller that sends no generation. */
+    /**
+     * Whether it casts doubt on the offset of a caller that sends no generation. A broadcasting consumer's offset outlives its
+     * process, so for it every restart counts as that of an older copy.
+     */
     boolean doubts(Caller.Kind kind, boolean isLatest, long nowMillis) {
         return switch (cause) {
             case NEW_STORE -> false;
-            case RESTART -> isLatest && kind == Caller.Kind.PUSH && nowMillis - millis < DOUBT_AFTER_RESTART.toMillis();
+            case RESTART ->
+                switch (kind) {
+                    case BROADCAST -> isRecent(nowMillis);
+                    case PUSH, LITE_PULL -> isLatest && nowMillis - millis < DOUBT_AFTER_RESTART.toMillis();
+                    case POLL, TOOL -> false;
+                };
             case LOSS, DELETION -> isRecent(nowMillis);
         };
     }

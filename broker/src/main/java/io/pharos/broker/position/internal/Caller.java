@@ -24,6 +24,8 @@ public record Caller(
         PUSH,
         /** A consumer that polls, and may seek. */
         POLL,
+        /** Apache RocketMQ's lite pull consumer. It polls, and looks up the queue's end before it seeks. */
+        LITE_PULL,
         /** A consumer that keeps its own offsets, and has no use for its group's. */
         BROADCAST,
         /** A tool, whose offsets are always deliberate. */

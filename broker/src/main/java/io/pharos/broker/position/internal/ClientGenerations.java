@@ -15,7 +15,10 @@ final class ClientGenerations {
     /** Oldest first. */
     private final Map<Long, Entry> entries = new LinkedHashMap<>();
 
-    /** {@code key} is a hash of client id, group and queue. */
+    /**
+     * {@code key} is a hash of client id, group and queue. A broadcasting consumer that was moved back has a second entry,
+     * whose {@code generation} is the offset in its file.
+     */
     record Entry(long key, String generation, long millis) {}
 
     synchronized @Nullable String find(long key) {

@@ -74,6 +74,14 @@ public final class Generations {
         return doubted.isEmpty() || cursors.isFull() ? NO_DOUBT : new Evidence(doubted, lookedUp, false);
     }
 
+    /** The highest offset that a caller has received in the current generation, even if it is no longer doubted. */
+    public long received(Caller caller) {
+        Cursor cursor = cursors.find(caller.connection().id(), key(caller));
+        return cursor != null && cursor.generation().equals(history.generation(caller.topic()))
+                ? cursor.validTo()
+                : evidence(caller).received();
+    }
+
     private long lookedUp(Caller caller, String group, String generation) {
         Cursor cursor = cursors.find(caller.connection().id(), lookupKey(group, caller.topic(), caller.queueId()));
         return cursor != null && cursor.generation().equals(generation) ? cursor.validTo() : 0;
@@ -106,6 +114,13 @@ public final class Generations {
                 abandonedKey(caller),
                 new Cursor(generation, dropsBuffer ? 0 : offset, clock.wallMillis()));
         return new Redirect(redirect.offset(), redirect.reason(), dropsBuffer);
+    }
+
+    /** A polling consumer that was moved back keeps its old offset, whatever the redirect says. */
+    public void keepsOffset(Caller caller, String generation, long offset) {
+        if (caller.kind() == Caller.Kind.BROADCAST && caller.generation() == null) {
+            cursors.raise(caller.connection(), abandonedKey(caller), new Cursor(generation, offset, clock.wallMillis()));
+        }
     }
 
     /** An unknown generation is that of an abandoned history or an older build. It may have ended at any recent break. */
@@ -170,19 +185,38 @@ public final class Generations {
 
     /** Records that a caller's pull is served in a generation, and that its offsets up to {@code validTo} are valid. */
     public void served(Caller caller, String generation, long validTo) {
-        if (caller.kind() == Caller.Kind.TOOL || !isInDoubt(caller.topic())) {
+        if (caller.kind() == Caller.Kind.TOOL || !isInDoubt(caller.topic(), caller.kind())) {
             return;
         }
-        long now = clock.wallMillis();
-        cursors.raise(caller.connection(), key(caller), new Cursor(generation, validTo, now));
+        cursors.raise(caller.connection(), key(caller), new Cursor(generation, validTo, clock.wallMillis()));
         String clientId = caller.clientId();
-        // Until it has passed the offset in its file, the client would restart there.
-        Long abandoned = abandoned(caller, generation);
-        if (abandoned != null && validTo < abandoned) {
+        if (clientId == null || caller.generation() != null) {
             return;
         }
-        if (clientId != null && caller.generation() == null && !generation.equals(recorded(caller))) {
-            var entry = new ClientGenerations.Entry(Hashes.of(key(caller), clientId, ""), generation, now);
+        if (caller.kind() != Caller.Kind.BROADCAST || hasPassedItsFile(caller, clientId, generation, validTo)) {
+            record(Hashes.of(key(caller), clientId, ""), generation);
+        }
+    }
+
+    /**
+     * Until a moved broadcasting consumer has passed the offset in its file, it would restart there. That offset is recorded,
+     * because the consumer does not present it again when it reconnects.
+     */
+    private boolean hasPassedItsFile(Caller caller, String clientId, String generation, long validTo) {
+        long key = Hashes.of(abandonedKey(caller), clientId, "");
+        String recorded = clients.find(key);
+        Long abandoned = abandoned(caller, generation);
+        long inFile = Math.max(recorded == null ? 0 : Long.parseLong(recorded), abandoned == null ? 0 : abandoned);
+        boolean hasPassed = validTo >= inFile;
+        if (recorded != null || !hasPassed) {
+            record(key, Long.toString(hasPassed ? 0 : inFile));
+        }
+        return hasPassed;
+    }
+
+    private void record(long key, String value) {
+        if (!value.equals(clients.find(key))) {
+            var entry = new ClientGenerations.Entry(key, value, clock.wallMillis());
             clients.put(entry);
             log.accept(HistoryFormat.line(entry));
         }
@@ -198,14 +232,15 @@ public final class Generations {
     /** See {@link Positions#lookedUp}. */
     public void lookedUp(
             Connection connection, String group, String topic, int queueId, String generation, long offset) {
-        if (offset > 0 && isInDoubt(topic)) {
+        if (offset > 0 && isInDoubt(topic, Caller.Kind.BROADCAST)) {
             cursors.raise(
                     connection, lookupKey(group, topic, queueId), new Cursor(generation, offset, clock.wallMillis()));
         }
     }
 
-    private boolean isInDoubt(String topic) {
-        return !doubted(history.of(topic), Caller.Kind.PUSH).isEmpty();
+    /** A polling consumer counts as a push consumer, because the kind is not known before the heartbeat. */
+    private boolean isInDoubt(String topic, Caller.Kind kind) {
+        return !doubted(history.of(topic), kind == Caller.Kind.POLL ? Caller.Kind.PUSH : kind).isEmpty();
     }
 
     private static long key(Caller caller) {

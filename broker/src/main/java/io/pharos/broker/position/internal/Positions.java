@@ -33,6 +33,9 @@ public interface Positions {
 
     StaleCommits staleCommits();
 
+    /** Records that a polling consumer is moved back from an offset, which it may still commit or have in its file. */
+    void pollerMovedFrom(Caller caller, long offset);
+
     /** Follows a pending reset for a pull that waits at its target. */
     void followReset(String group, String topic, int queueId);
 

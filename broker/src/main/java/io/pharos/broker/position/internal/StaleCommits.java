@@ -79,7 +79,8 @@ public final class StaleCommits {
     }
 
     private void raise(ConnectionCursors offsets, Caller caller, long offset) {
-        if (caller.kind() == Caller.Kind.POLL && caller.generation() == null) {
+        boolean polls = caller.kind() == Caller.Kind.POLL || caller.kind() == Caller.Kind.LITE_PULL;
+        if (polls && caller.generation() == null) {
             offsets.raise(caller.connection(), key(caller), new Cursor("", offset, clock.wallMillis()));
         }
     }

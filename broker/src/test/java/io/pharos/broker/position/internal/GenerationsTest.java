@@ -183,6 +183,40 @@ class GenerationsTest {
     }
 
     @Test
+    void offsetInABroadcastingConsumersFileIsDoubtedAfterABrokerRestart() {
+        add("a", Cause.LOSS, 20);
+        Caller caller = apache(BROADCAST, 1, "first", "g");
+        var unused = generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
+        serve(caller, 20);
+        add("b", Cause.RESTART, 20);
+        Generations restarted = replica();
+        restarted.replace(generations.lines());
+        Caller reconnected = apache(BROADCAST, 2, "first", "g");
+
+        restarted.served(reconnected, "b", 20);
+        assertThat(validTo(restarted, apache(BROADCAST, 3, "first", "g"))).isEqualTo(20);
+
+        restarted.served(reconnected, "b", 70);
+        assertThat(validTo(restarted, apache(BROADCAST, 3, "first", "g"))).isEqualTo(ALL);
+    }
+
+    @Test
+    void broadcastingConsumerIsCheckedForADayAfterACleanRestart() {
+        add("a", Cause.RESTART, 10);
+        add("b", Cause.RESTART, 50);
+        clock.advance(Duration.ofHours(23));
+        Caller caller = apache(BROADCAST, 1, "first", "g");
+        assertThat(validTo(caller)).isEqualTo(10);
+
+        serve(caller, 10);
+        assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(ALL);
+
+        Caller fresh = apache(BROADCAST, 3, "fresh", "g");
+        generations.lookedUp(fresh.connection(), "", "T", 0, "b", 90);
+        assertThat(validTo(fresh)).as("it starts at the end").isEqualTo(90);
+    }
+
+    @Test
     void cleanRestartCastsDoubtOnlyOnPushConsumersAndBriefly() {
         add("a", Cause.RESTART, 10);
         add("b", Cause.RESTART, 50);

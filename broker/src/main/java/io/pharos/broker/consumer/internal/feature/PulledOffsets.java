@@ -82,7 +82,14 @@ final class PulledOffsets implements Progress, PullPositions {
 
     @Override
     public void movedByDeletion(Caller caller, long offset) {
-        positions.staleCommits().movedFrom(caller, offset);
+        moved(caller, offset);
+    }
+
+    private void moved(Caller caller, long offset) {
+        Member member = clients.member(caller.group(), caller.connection().id());
+        if (member == null || !member.membership().isPushed()) {
+            positions.pollerMovedFrom(caller, offset);
+        }
     }
 
     @Override
@@ -99,7 +106,11 @@ final class PulledOffsets implements Progress, PullPositions {
         boolean isStale =
                 clients.positions().isStalePull(caller.group(), queue, connectionId, pull.queueOffset(), groupOffset);
         Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale);
-        if (redirect != null && redirect.reason() == Redirect.Reason.MESSAGES_LOST && logLimiter.allows()) {
+        if (redirect == null || redirect.reason() != Redirect.Reason.MESSAGES_LOST) {
+            return redirect;
+        }
+        moved(caller, pull.queueOffset());
+        if (logLimiter.allows()) {
             LOG.warn(
                     "consumer moved back because its offset is from before a break group=[{}] topic=[{}] queue=[{}]"
                             + " offset=[{}] to=[{}]",
