@@ -76,12 +76,7 @@ class ConsumingTest {
 
     private void join(BrokerRig client, String clientId, String consumeType, String model) throws Exception {
         Membership member = new Membership(
-                name,
-                consumeType,
-                model,
-                null,
-                false,
-                new TreeMap<>(Map.of(name, Subscription.toTags(name, "*", 1))));
+                name, consumeType, model, null, false, new TreeMap<>(Map.of(name, Subscription.toTags(name, "*", 1))));
         HeartBeatBody body =
                 new HeartBeatBody(clientId, new TreeSet<>(), new TreeMap<>(Map.of(name, member)), 0, false);
         assertThat(client.ask(broker, new HeartBeat(ByteBuffer.wrap(body.encode())))
@@ -190,7 +185,27 @@ class ConsumingTest {
 
         join(second, "a", "CONSUME_ACTIVELY", "BROADCASTING");
 
-        assertThat(PullMessage.Answer.from(pull(second, 10, 0).ext()).nextOffset()).isZero();
+        assertThat(PullMessage.Answer.from(pull(second, 10, 0).ext()).nextOffset())
+                .isZero();
+    }
+
+    @Test
+    void aMovedLitePullConsumerDoesNotCommitItsOldOffsetAfterAReconnect() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        recreateTopic();
+        assertThat(litePull(10).code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(BrokerRig.bodies(litePull(0))).hasSize(12);
+
+        join(second, "a", "CONSUME_ACTIVELY");
+        second.oneWay(broker, new UpdateConsumerOffset(name, name, 0, 10));
+
+        assertThat(second.ask(broker, new QueryConsumerOffset(name, name, 0, false))
+                        .code())
+                .isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+    }
+
+    private Command litePull(long offset) throws Exception {
+        return first.ask(broker, new PullMessage(true, name, name, 0, offset, 32, 0, 0, 0, null, 1, "TAG", null));
     }
 
     private void recreateTopic() throws Exception {

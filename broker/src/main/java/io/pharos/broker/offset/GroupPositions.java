@@ -79,7 +79,10 @@ final class GroupPositions implements Positions {
         if (redirect != null) {
             return generations.redirected(caller, generation, offset, redirect);
         }
-        generations.served(caller, generation, Math.max(offset, evidence.received()));
+        // The doubt about its commits ends with the connection, so its next connection must be checked again.
+        boolean isUnsettled = caller.kind() == Caller.Kind.LITE_PULL && staleCommits.hasOldOffsets(caller);
+        generations.served(
+                isUnsettled ? caller.withoutClientId() : caller, generation, Math.max(offset, evidence.received()));
         return null;
     }
 

@@ -18,6 +18,11 @@ public record Caller(
         String topic,
         int queueId) {
 
+    /** The same caller, known only by its connection. */
+    public Caller withoutClientId() {
+        return new Caller(kind, connection, null, generation, group, topic, queueId);
+    }
+
     /** How a caller chooses its offsets. */
     public enum Kind {
         /** A push consumer that shares queues with its group. It never seeks. */

@@ -119,7 +119,8 @@ public final class Generations {
     /** A polling consumer that was moved back keeps its old offset, whatever the redirect says. */
     public void keepsOffset(Caller caller, String generation, long offset) {
         if (caller.kind() == Caller.Kind.BROADCAST && caller.generation() == null) {
-            cursors.raise(caller.connection(), abandonedKey(caller), new Cursor(generation, offset, clock.wallMillis()));
+            cursors.raise(
+                    caller.connection(), abandonedKey(caller), new Cursor(generation, offset, clock.wallMillis()));
         }
     }
 
@@ -232,7 +233,8 @@ public final class Generations {
     /** See {@link Positions#lookedUp}. */
     public void lookedUp(
             Connection connection, String group, String topic, int queueId, String generation, long offset) {
-        if (offset > 0 && isInDoubt(topic, Caller.Kind.BROADCAST)) {
+        // A broadcasting consumer's lookups name no group.
+        if (offset > 0 && isInDoubt(topic, group.isEmpty() ? Caller.Kind.BROADCAST : Caller.Kind.PUSH)) {
             cursors.raise(
                     connection, lookupKey(group, topic, queueId), new Cursor(generation, offset, clock.wallMillis()));
         }
@@ -240,7 +242,8 @@ public final class Generations {
 
     /** A polling consumer counts as a push consumer, because the kind is not known before the heartbeat. */
     private boolean isInDoubt(String topic, Caller.Kind kind) {
-        return !doubted(history.of(topic), kind == Caller.Kind.POLL ? Caller.Kind.PUSH : kind).isEmpty();
+        return !doubted(history.of(topic), kind == Caller.Kind.POLL ? Caller.Kind.PUSH : kind)
+                .isEmpty();
     }
 
     private static long key(Caller caller) {

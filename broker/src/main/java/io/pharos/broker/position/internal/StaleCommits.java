@@ -64,6 +64,11 @@ public final class StaleCommits {
         return isStale;
     }
 
+    /** Whether a caller may still commit offsets from before the break. */
+    public boolean hasOldOffsets(Caller caller) {
+        return find(ends, caller) != NONE;
+    }
+
     /** A caller no longer has offsets from before the break. */
     private void forget(Caller caller) {
         if (!ends.isEmpty()) {
