@@ -318,6 +318,28 @@ class UsersTest {
     }
 
     @Test
+    void plainSecretDoesNotHideAWrongKeyFile() throws Exception {
+        rig.addUser(broker, "plain");
+        // The configured user must be stored too, because a new one is the way back from a lost key.
+        await().untilAsserted(() ->
+                assertThat(GroupRig.page(broker, "/metrics")).containsPattern("(?m)^pharos_users(\\{.*})? 2"));
+        Path key = Files.writeString(directory.resolve("key"), "A".repeat(44));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        String[] settings = {"userKeyFile", key.toString()};
+        restart(settings);
+        assertThat(GroupRig.page(broker, "/readyz")).doesNotContain("userKeyFile");
+        rig.addUser(broker, "sealed");
+        assertThat(GroupRig.page(broker, "/readyz")).doesNotContain("userKeyFile");
+
+        Files.writeString(key, "B".repeat(44));
+        restart(settings);
+        assertThat(GroupRig.page(broker, "/readyz")).startsWith("503").contains("userKeyFile decrypts no");
+
+        rig.ok(broker, ROOT, new RotateSecret("sealed", "next", 0));
+        assertThat(GroupRig.page(broker, "/readyz")).doesNotContain("userKeyFile");
+    }
+
+    @Test
     void reportOnlyModeServesEverythingButChangesOfUsers() throws Exception {
         restart("accessReportOnly", "true");
         rig.addUser(broker, "app");

@@ -9,7 +9,6 @@ import io.pharos.server.AccessSetup;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.access.Plane;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -70,9 +69,12 @@ public final class UserService {
         if (weaker != null) {
             return weaker;
         }
-        Collection<UserTable.Row> stored = access.accounts.table().rows();
-        boolean readsNone = !stored.isEmpty()
-                && stored.stream().allMatch(row -> row.account().secret() == null);
+        // A secret in plain text, from before the key file, says nothing about the key.
+        List<UserTable.Row> encrypted = access.accounts.table().rows().stream()
+                .filter(row -> row.user().secret().encrypted())
+                .toList();
+        boolean readsNone = !encrypted.isEmpty()
+                && encrypted.stream().allMatch(row -> row.account().secret() == null);
         return access.isEnabled()
                         && readsNone
                         && access.accounts.unstored().findAny().isEmpty()
