@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.suite.internal.Tags;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,7 +81,37 @@ class ReusedOffsetsTest {
         assertMovedBack(rig.start(1, "tieredBackup", "true"), !controlled);
     }
 
-    /** The broker cannot tell this start from an ordinary one. */
+    /** After an ordinary restart, the same pull is a seek. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyConsumerIsMovedBackAfterAStartFromCopiedFiles(boolean isCopied) throws Exception {
+        group = new GroupRig(folder, false);
+        try (Broker stopped = group.start(0)) {
+            send(stopped, "old", 2);
+            assertThat(pull(stopped, 0).code()).isZero();
+            assertThat(group.rig
+                            .ask(stopped, new UpdateConsumerOffset("g", "T", 0, 2))
+                            .code())
+                    .isZero();
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(path -> isCopied && path.endsWith("consumerOffset.json"))
+                    .toList()) {
+                Path copy = Files.copy(file, folder.resolve("copy"), StandardCopyOption.COPY_ATTRIBUTES);
+                Files.move(copy, file, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        group.start(0).close();
+        Broker broker = group.start(0);
+        send(broker, "new", 8);
+
+        Command response = pull(broker, 7);
+
+        assertThat(response.code()).isEqualTo(isCopied ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.SUCCESS);
+        assertThat(PullMessage.Answer.from(response.ext()).nextOffset()).isEqualTo(isCopied ? 2 : 10);
+    }
+
+    /** The broker cannot tell the snapshot of a volume from the original. */
     @Test
     void litePullConsumerIsMovedBackAfterAStartFromTheCopyOfAStoppedBroker() throws Exception {
         group = new GroupRig(folder, false);

@@ -7,6 +7,7 @@ import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.route.DataVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,6 +49,18 @@ final class OffsetFile {
 
     Path path() {
         return table.path();
+    }
+
+    /**
+     * A text that changes when the file is written or copied, even by a tool that keeps modification times. Constant if the file
+     * is missing, or its file system has no change times.
+     */
+    String stamp() {
+        try {
+            return Files.getAttribute(path(), "unix:ctime").toString();
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
+            return "none";
+        }
     }
 
     /** The version of the table that was last loaded or written. */

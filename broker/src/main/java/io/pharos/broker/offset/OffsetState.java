@@ -56,6 +56,9 @@ final class OffsetState implements ReplicatedOffsets {
     /** A line in the snapshot of a broker that has not been the master since it started. */
     private static final String FOLLOWER = "follower";
 
+    /** Starts the line of a snapshot that has the {@link OffsetFile#stamp}, by which a copied directory is recognized. */
+    private static final String STAMP = "stamp ";
+
     private final Offsets offsets;
     private final GroupPositions positions;
     private final ProgressTable table;
@@ -75,7 +78,7 @@ final class OffsetState implements ReplicatedOffsets {
     private volatile boolean master;
     private volatile boolean hasLed;
 
-    /** Whether the store is a copy of another master's, which may have got further. */
+    /** Whether the store is a copy, of another master's or of a directory, whose original may have got further. */
     private volatile boolean isCopy;
 
     /** The break with which the next master starts, if any. */
@@ -318,7 +321,9 @@ final class OffsetState implements ReplicatedOffsets {
         }
         List<String> lines =
                 StandardCharsets.UTF_8.decode(in.rest()).toString().lines().toList();
-        isCopy = lines.contains(FOLLOWER);
+        String stamp = STAMP + offsets.fileStamp();
+        isCopy = lines.contains(FOLLOWER)
+                || lines.stream().anyMatch(line -> line.startsWith(STAMP) && !line.equals(stamp));
         positions.generations.replace(lines);
     }
 
@@ -341,7 +346,7 @@ final class OffsetState implements ReplicatedOffsets {
             return TableChange.encode(
                     COMMITS,
                     keys.stream().map(GroupTopic::key).toList(),
-                    String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+                    (STAMP + offsets.fileStamp() + "\n" + String.join("\n", lines)).getBytes(StandardCharsets.UTF_8));
         };
     }
 

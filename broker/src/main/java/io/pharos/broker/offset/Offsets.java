@@ -144,6 +144,10 @@ public final class Offsets {
         }
     }
 
+    String fileStamp() {
+        return file.stamp();
+    }
+
     PopProgress pops() {
         return pop.orElse(PopProgress.NONE);
     }
