@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Runs the real {@code ./pharos standalone} script, in a directory that is prepared with the classes under test. */
 public final class Standalone implements AutoCloseable {
-    private static final Pattern NAME_SERVER = Pattern.compile("name server +(\\S+)");
+    private static final Pattern NAME_SERVER = Pattern.compile("(?m)^name server +(\\S+)");
     private static final Pattern BROKER = Pattern.compile("(?m)^broker +(\\S+)");
     private static final Pattern METRICS = Pattern.compile("metrics +(http\\S+)");
 
