@@ -9,6 +9,7 @@ import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
@@ -174,6 +175,51 @@ class ConsumingTest {
         first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, 12));
 
         assertOffset(12);
+    }
+
+    @Test
+    void aPollingConsumerThatIsResetAfterABreakDoesNotCommitItsOldOffset() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        recreateTopic();
+        resetToStart();
+        assertThat(litePull(10).remark()).isEqualTo("OFFSET_RESET");
+        assertThat(BrokerRig.bodies(litePull(0))).hasSize(12);
+
+        first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, 10));
+
+        assertOffset(0);
+    }
+
+    @Test
+    void aPollingConsumerThatIsResetWithoutABreakCommitsWhatItHasReadAgain() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        resetToStart();
+        assertThat(litePull(10).remark()).isEqualTo("OFFSET_RESET");
+        assertThat(BrokerRig.bodies(litePull(0))).hasSize(10);
+
+        first.oneWay(broker, new UpdateConsumerOffset(name, name, 0, 10));
+
+        assertOffset(10);
+    }
+
+    @Test
+    void aPollingBroadcastConsumerThatIsResetAfterABreakDoesNotRestartAtItsOldOffset() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY", "BROADCASTING");
+        recreateTopic();
+        resetToStart();
+        assertThat(pull(first, 10, 0).remark()).isEqualTo("OFFSET_RESET");
+        assertThat(BrokerRig.bodies(pull(first, 0, 0))).startsWith("new0");
+
+        join(second, "a", "CONSUME_ACTIVELY", "BROADCASTING");
+
+        assertThat(PullMessage.Answer.from(pull(second, 10, 0).ext()).nextOffset())
+                .isZero();
+    }
+
+    private void resetToStart() throws Exception {
+        assertThat(second.ask(broker, new InvokeBrokerToResetOffset(name, name, 0, 0L, -1, true))
+                        .code())
+                .isZero();
     }
 
     @Test

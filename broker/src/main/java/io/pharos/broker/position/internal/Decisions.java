@@ -39,6 +39,7 @@ public final class Decisions {
     /** Decides on a pull in a queue that ends at {@code end}. Without a redirect, it is served. */
     public static Step<Optional<Redirect>> pull(Position position, Claim claim, long end) {
         long stored = position.offset();
+        long safeTo = claim.kind == Kind.BROADCAST ? claim.validTo : Math.max(claim.validTo, stored);
         if (position.isResetPending()) {
             if (claim.offset == stored) {
                 return new Step<>(position.followReset(end), Optional.empty());
@@ -47,9 +48,8 @@ public final class Decisions {
             boolean mayInsist = claim.kind != Kind.PUSH && claim.offset < stored;
             return new Step<>(
                     mayInsist ? position.followReset(end) : position,
-                    Optional.of(new Redirect(stored, Reason.OFFSET_RESET, true)));
+                    Optional.of(new Redirect(stored, Reason.OFFSET_RESET, true, claim.offset > safeTo)));
         }
-        long safeTo = claim.kind == Kind.BROADCAST ? claim.validTo : Math.max(claim.validTo, stored);
         if (claim.offset > safeTo) {
             return new Step<>(position, Optional.of(moveBack(claim, stored, safeTo)));
         }

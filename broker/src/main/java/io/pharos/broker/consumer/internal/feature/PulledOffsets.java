@@ -106,7 +106,7 @@ final class PulledOffsets implements Progress, PullPositions {
         boolean isStale =
                 clients.positions().isStalePull(caller.group(), queue, connectionId, pull.queueOffset(), groupOffset);
         Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale);
-        if (redirect == null || redirect.reason() != Redirect.Reason.MESSAGES_LOST) {
+        if (redirect == null || !redirect.crossesBreak()) {
             return redirect;
         }
         moved(caller, pull.queueOffset());
