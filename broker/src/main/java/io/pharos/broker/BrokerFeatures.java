@@ -251,7 +251,7 @@ final class BrokerFeatures {
                 retrying,
                 context.clock(),
                 context.logLimiter());
-        features.add(new RetriesFeature(sources, storage.scheduler(), consumers.queues));
+        features.add(new RetriesFeature(sources, storage, consumers.queues));
         features.add(new RepairFeature(
                 consumers.queues,
                 consumers.pull.filters(),

@@ -161,6 +161,16 @@ public final class RetryMover implements PopListener, MasterService {
         }
     }
 
+    /** The topics of the form {@code %RETRY%GROUP+TOPIC} that have retries for their group, in order. */
+    public List<String> pendingPopRetryTopics() {
+        return sources.topics.all().keySet().stream()
+                .filter(name -> name.startsWith(Names.RETRY) && name.contains("+"))
+                .filter(name ->
+                        mayHaveUnread(name.substring(Names.RETRY.length(), name.indexOf('+')), new QueueName(name, 0)))
+                .sorted()
+                .toList();
+    }
+
     private boolean mayHaveUnread(String group, QueueName queue) {
         try {
             return store.isUnopened(queue.topic(), queue.queueId())
