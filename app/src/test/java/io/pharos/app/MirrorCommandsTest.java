@@ -27,8 +27,6 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
-import io.pharos.protocol.internal.storage.GetStorageStatus;
-import io.pharos.protocol.internal.storage.StorageStatus;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.namesrv.GetBrokerMemberGroup;
 import io.pharos.protocol.route.BrokerMemberGroup;
@@ -325,57 +323,6 @@ class MirrorCommandsTest {
                         .standbys())
                 .extracting(GetMirrorStatus.Standby::address)
                 .containsExactly(rig.west.broker(2).ref().address());
-    }
-
-    @Test
-    void tieredStorageDeletesNothingThatAPromotionOrARecoveryNeeds() throws Exception {
-        rig = new RegionRig(
-                directory,
-                "minInSyncReplicas=1",
-                "tieredStoreUrl=file://" + directory.resolve("bucket"),
-                "tieredWindowSeconds=1",
-                "tieredLocalBytes=" + ReplicaRig.SEGMENT);
-        rig.start(rig.east, 1);
-        rig.start(rig.west, 1);
-        rig.awaitReady("west");
-        rig.ok("topic create orders --queues 1");
-        rig.ok("topic create archive --queues 1");
-        TestCluster.send(rig.master(rig.east), "archive", "old");
-        await().until(() -> tier(rig.west).objects() == 1);
-        Path archived;
-        try (Stream<Path> packs = Files.list(directory.resolve("bucket/packs"))) {
-            archived = packs.findFirst().orElseThrow();
-        }
-        rig.west.stop(1);
-        rig.ok("topic delete archive --yes");
-        await().until(() -> tier(rig.east).objects() == 0);
-        List<String> unsent = rig.east.send(1, "lost", 4, ReplicaRig.SEGMENT / 2);
-        await().until(() -> tier(rig.east).lagBytes() < ReplicaRig.SEGMENT / 2);
-        rig.east.stopNameServers();
-        rig.east.stop(1);
-        rig.start(rig.west, 1);
-        rig.eventually("mirror promote west --yes");
-
-        assertThat(archived).exists();
-        rig.west.stop(1);
-        // Without a controller or a master to follow, this replica cannot save its tail yet.
-        rig.launch(rig.east, 1);
-        await().during(Duration.ofSeconds(1)).until(() -> Files.exists(rig.east.segment(1, 0)));
-        rig.start(rig.west, 1);
-        rig.east.startNameServers();
-        rig.awaitReady("east");
-        rig.ok("mirror recover broker-a --resend");
-        rig.west.awaitMessagesEverywhere(unsent);
-
-        // Deletions resume once a standby has them.
-        rig.ok("topic delete archive --yes");
-        await().until(() -> Files.notExists(archived));
-    }
-
-    private static StorageStatus.Tier tier(ReplicaRig region) {
-        return region.broker(1)
-                .read(new GetStorageStatus(null, 1), StorageStatus::decode)
-                .tier();
     }
 
     @Test

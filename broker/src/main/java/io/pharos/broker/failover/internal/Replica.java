@@ -178,6 +178,12 @@ public final class Replica implements MirroredReplica {
         return status;
     }
 
+    @Override
+    public long masterStart() {
+        Follower session = follower;
+        return session == null ? 0 : session.masterStart();
+    }
+
     /** The configured controllers, or all of them if fewer are configured. Thread-safe. */
     @Override
     public List<String> controllers() {

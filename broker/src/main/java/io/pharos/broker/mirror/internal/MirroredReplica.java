@@ -21,6 +21,9 @@ public interface MirroredReplica {
     @Nullable
     StandbyRole standby();
 
+    /** Where the log of the master in its own region starts; 0 if unknown. Thread-safe. */
+    long masterStart();
+
     /** The epoch of its last record; 0 for none. Thread-safe. */
     long lastEpoch();
 

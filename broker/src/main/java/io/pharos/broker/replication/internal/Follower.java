@@ -7,7 +7,6 @@ import io.pharos.server.internal.Peers;
 import io.pharos.store.internal.log.CorruptRecordException;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -46,6 +45,7 @@ public final class Follower {
 
     private volatile boolean awaitsFlush;
     private volatile boolean stopped;
+    private volatile long masterStart;
     private volatile long masterEnd = -1;
     private volatile boolean verified;
     private @Nullable LogReceiver receiver;
@@ -103,6 +103,11 @@ public final class Follower {
         return verified && !stopped;
     }
 
+    /** Where the master's log starts, as last received; 0 if unknown. */
+    public long masterStart() {
+        return masterStart;
+    }
+
     /** The master's log end as last received; negative if unknown. */
     public long masterEnd() {
         return masterEnd;
@@ -158,9 +163,11 @@ public final class Follower {
     private void receive(LogReceiver into) {
         try {
             while (!stopped && !fetches.isEmpty() && fetches.element().isDone()) {
-                FetchLog.Batch batch = FetchLog.Batch.decode(bodyOf(fetches.remove()));
+                Command response = responseOf(fetches.remove());
+                FetchLog.Batch batch = FetchLog.Batch.decode(response.body());
                 into.accept(batch.offset(), batch.bytes());
                 heardNanos = context.nowNanos();
+                masterStart = FetchLog.logStartOf(response);
                 masterEnd = batch.end();
                 masterConfirmed = batch.confirmed();
                 if (into.isVerified()) {
@@ -184,11 +191,11 @@ public final class Follower {
         }
     }
 
-    private ByteBuffer bodyOf(CompletableFuture<Command> done) throws IOException {
+    private Command responseOf(CompletableFuture<Command> done) throws IOException {
         try {
-            return Peers.require(master, done.join(), null).body();
+            return Peers.require(master, done.join(), null);
         } catch (CompletionException failure) {
-            return Peers.require(master, null, failure).body();
+            return Peers.require(master, null, failure);
         }
     }
 

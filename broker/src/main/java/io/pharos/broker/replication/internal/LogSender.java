@@ -145,6 +145,10 @@ public final class LogSender {
         return hasSessions;
     }
 
+    long logStart() {
+        return log.start();
+    }
+
     public Collection<SlaveSession> sessions() {
         return sessions.values();
     }

@@ -1,6 +1,5 @@
 package io.pharos.broker.replication.internal;
 
-import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
@@ -141,7 +140,8 @@ public final class MasterHandlers {
                             return owner.fetch(same, connectionId);
                         },
                         owner::execute)
-                .thenApply(batch -> new Reply(ResponseCode.SUCCESS, null, ExtFields.EMPTY, batch.encoded()));
+                .thenApply(batch -> new Reply(
+                        ResponseCode.SUCCESS, null, FetchLog.responseFields(owner.logStart()), batch.encoded()));
     }
 
     private CompletionStage<Reply> snapshot(FetchSnapshot request, Exchange exchange) {

@@ -1,5 +1,7 @@
 package io.pharos.protocol.internal.replication;
 
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
@@ -20,6 +22,19 @@ public record FetchLog(long session, long from, long stored) implements Request 
             "FETCH_LOG",
             command -> Wire.decode(
                     "FETCH_LOG", command.body(), in -> new FetchLog(in.readLong(), in.readLong(), in.readLong())));
+
+    /** The response's field for the offset at which the master's log starts. Pharos 1.0.0 does not send it. */
+    private static final String LOG_START = "logStart";
+
+    public static ExtFields responseFields(long logStart) {
+        return logStart == 0 ? ExtFields.EMPTY : ExtFields.of(LOG_START, Long.toString(logStart));
+    }
+
+    /** 0 if the response does not say. */
+    public static long logStartOf(Command response) {
+        String start = response.ext().get(LOG_START);
+        return start == null ? 0 : Long.parseLong(start);
+    }
 
     @Override
     public RequestSpec<FetchLog> spec() {

@@ -229,8 +229,9 @@ public final class MirrorFeature implements MirrorHost {
     }
 
     /**
-     * Retention keeps what the best standby lacks, until the disk reaches its first limit. A replica that neither leads nor
-     * follows keeps everything, because the other region may have been promoted without the end of this log.
+     * Retention keeps what the best standby lacks, until the disk reaches its first limit. Only the master knows how much that
+     * is, so a slave keeps what its master has. A replica that neither leads nor follows keeps everything, because the other
+     * region may have been promoted without the end of this log.
      */
     private long retainedFrom(StandbyFeed feed, MirroredReplica replica) {
         ReplicaLog log = storage.store().log();
@@ -242,7 +243,10 @@ public final class MirrorFeature implements MirrorHost {
             return copiedTo(feed) - 1;
         }
         ReplicationStatus status = replica.status();
-        return status.master() || status.problem() != null ? 0 : Long.MAX_VALUE;
+        if (status.master() || status.problem() != null) {
+            return 0;
+        }
+        return replica.standby() != null || facts().outside(name).isEmpty() ? Long.MAX_VALUE : replica.masterStart();
     }
 
     /** See {@link StandbyProgress}. The best standby counts, because a promotion chooses it. */
