@@ -334,7 +334,7 @@ class RotationTest {
         try (TestCluster cluster = new TestCluster(directory, 1)) {
             cluster.restartNameServer(0, List.of(tls[0], tls[1], "metricsPort=0"));
             String broker = cluster.startBroker("a", tls).ref().address();
-            String problem = ": its TLS certificate ends at " + soon;
+            String problem = ": its TLS certificate, or an authority's, ends at " + soon;
             assertThat(cluster.fails("doctor")).contains(broker + problem, cluster.addresses() + problem);
 
             try (InputStream page = URI.create(

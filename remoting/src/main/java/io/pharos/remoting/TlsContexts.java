@@ -182,7 +182,7 @@ final class TlsContexts {
         }
     }
 
-    /** When the configured certificate that is in use ends; empty without one. */
+    /** See {@link TlsFiles#expiry}. */
     Optional<Instant> expiry() {
         return Optional.ofNullable(files).flatMap(TlsFiles::expiry);
     }

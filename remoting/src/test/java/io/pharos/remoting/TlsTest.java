@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.pharos.base.Clock;
+import io.pharos.remoting.internal.TlsFiles;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import io.pharos.testkit.TestCertificate;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,6 +123,26 @@ class TlsTest {
         TestCertificate.create(directory, "a", end.plusSeconds(1));
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(contexts.expiry()).contains(end.plusSeconds(1));
+    }
+
+    @Test
+    void expiryCoversTheChainAndTheLastAuthority() throws Exception {
+        Instant end = Instant.parse("2100-01-01T00:00:00Z");
+        TestCertificate own = TestCertificate.create(directory, "own", end);
+        Path early =
+                TestCertificate.create(directory, "early", end.minusSeconds(9)).certificate();
+        Path trust = Files.copy(early, directory.resolve("trust.pem"));
+        var source = new TlsFiles.Source(own.certificate(), own.key(), null, trust);
+        TlsFiles<String> files = new TlsFiles<>(source, Clock.system(), (key, authorities) -> "");
+        assertThat(files.expiry()).contains(end.minusSeconds(9));
+
+        Files.write(trust, Files.readAllBytes(own.certificate()), StandardOpenOption.APPEND);
+        files.refresh();
+        assertThat(files.expiry()).contains(end);
+
+        Files.write(own.certificate(), Files.readAllBytes(early), StandardOpenOption.APPEND);
+        files.refresh();
+        assertThat(files.expiry()).contains(end.minusSeconds(9));
     }
 
     @Test

@@ -11,10 +11,12 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +59,10 @@ public final class TlsFiles<T> {
                 throws IOException, GeneralSecurityException;
     }
 
-    private record Loaded<T>(T context, @Nullable X509Certificate certificate) {}
+    private record Loaded<T>(
+            T context,
+            @Nullable X509Certificate certificate,
+            @Nullable Instant expiry) {}
 
     /** Throws if the files cannot be used. */
     public TlsFiles(Source source, Clock clock, Factory<T> factory) throws IOException, GeneralSecurityException {
@@ -73,10 +78,9 @@ public final class TlsFiles<T> {
         return loaded.context();
     }
 
-    /** When the certificate in use ends; empty without one. */
+    /** The earliest end of a certificate in the chain, or of all trusted authorities; empty without a certificate. */
     public Optional<Instant> expiry() {
-        return Optional.ofNullable(loaded.certificate())
-                .map(certificate -> certificate.getNotAfter().toInstant());
+        return Optional.ofNullable(loaded.expiry());
     }
 
     /** Reads the files, and returns the context for a new connection. Logs each unusable state of the files once. */
@@ -144,11 +148,22 @@ public final class TlsFiles<T> {
                 ? List.of()
                 : List.of(PemFiles.certificates(contents.get(2).array()));
         if (source.certificate() == null) {
-            return new Loaded<>(factory.build(null, authorities), null);
+            return new Loaded<>(factory.build(null, authorities), null, null);
         }
         X509Certificate[] chain = PemFiles.certificates(contents.get(0).array());
         PrivateKey key = PemFiles.privateKey(contents.get(1).array(), source.password());
         PemFiles.requirePair(chain[0], key);
-        return new Loaded<>(factory.build(new KeyAndChain(key, List.of(chain)), authorities), chain[0]);
+        T context = factory.build(new KeyAndChain(key, List.of(chain)), authorities);
+        return new Loaded<>(context, chain[0], expiryOf(chain, authorities));
+    }
+
+    /** An old authority may stay in the file after a rotation, so only the last one to end counts. */
+    private static Instant expiryOf(X509Certificate[] chain, List<X509Certificate> authorities) {
+        Comparator<X509Certificate> byEnd = Comparator.comparing(X509Certificate::getNotAfter);
+        return Stream.concat(Arrays.stream(chain), authorities.stream().max(byEnd).stream())
+                .min(byEnd)
+                .orElseThrow()
+                .getNotAfter()
+                .toInstant();
     }
 }

@@ -56,7 +56,9 @@ final class ServerChecks {
                 .map(end -> new Finding(
                         Finding.Check.ACCESS,
                         server,
-                        "its TLS certificate " + (end.isBefore(now) ? "has ended" : "ends") + " at " + end,
-                        "replace the files in tls.server.certPath and tls.server.keyPath; the server reloads them"));
+                        "its TLS certificate, or an authority's, " + (end.isBefore(now) ? "has ended" : "ends") + " at "
+                                + end,
+                        "replace the files in tls.server.certPath and tls.server.keyPath, or in tls.server.trustCertPath;"
+                                + " the server reloads them"));
     }
 }
