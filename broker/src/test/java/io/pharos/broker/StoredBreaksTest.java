@@ -25,16 +25,36 @@ class StoredBreaksTest {
     void consumerOfAnEarlierGenerationContinuesAtTheBreak(@TempDir Path directory) throws Exception {
         StoredFormatsTest.unzip("/formats/breaks-killed.zip", directory);
         String generation = Files.readString(directory.resolve("generation"));
-        long written = Long.parseLong(Files.readString(directory.resolve("written-millis")));
         try (GroupRig group = new GroupRig(directory, false)) {
-            group.setClockAhead(Duration.ofMillis(written - Clock.system().wallMillis()));
-            Broker broker = group.start(0, SETTINGS);
+            Broker broker = startAtItsTime(group, directory);
 
             assertMovedTo(3, group.rig.ask(broker, pull("T", 5, generation)));
             assertMovedTo(0, group.rig.ask(broker, pull("U", 2, generation)));
             assertThat(BrokerRig.bodies(group.rig.ask(broker, pull("T", 3, generation))))
                     .containsExactly("new0", "new1", "new2", "new3");
         }
+    }
+
+    /** Never regenerate the archive. Its broker stopped cleanly with two messages, and its snapshot has the offset file's stamp. */
+    @Test
+    void startFromTheCopyOfAStoppedBrokerIsABreak(@TempDir Path directory) throws Exception {
+        StoredFormatsTest.unzip("/formats/stamp-stopped.zip", directory);
+        String storeId = Files.readString(directory.resolve("broker0/store-id"));
+        try (GroupRig group = new GroupRig(directory, false)) {
+            Broker broker = startAtItsTime(group, directory);
+            for (int i = 0; i < 8; i++) {
+                group.sendUntilStored(broker, "new" + i);
+            }
+
+            assertMovedTo(2, group.rig.ask(broker, AccessRig.pull("g", "T", 7, 0)));
+            assertThat(directory.resolve("broker0/store-id")).hasContent(storeId);
+        }
+    }
+
+    private static Broker startAtItsTime(GroupRig group, Path directory) throws Exception {
+        long written = Long.parseLong(Files.readString(directory.resolve("written-millis")));
+        group.setClockAhead(Duration.ofMillis(written - Clock.system().wallMillis()));
+        return group.start(0, SETTINGS);
     }
 
     private static ContinuedPull pull(String topic, long offset, String generation) {

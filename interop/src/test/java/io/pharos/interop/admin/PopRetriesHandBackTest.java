@@ -1,6 +1,5 @@
 package io.pharos.interop.admin;
 
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +19,7 @@ import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

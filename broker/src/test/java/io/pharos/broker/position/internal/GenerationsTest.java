@@ -200,6 +200,21 @@ class GenerationsTest {
         assertThat(validTo(restarted, apache(BROADCAST, 3, "first", "g"))).isEqualTo(ALL);
     }
 
+    /** Never change the text. The consumer was moved from 70 back to 20, and the broker has restarted since. */
+    @Test
+    void storedOffsetOfABroadcastingConsumersFileKeepsItsMeaning() {
+        generations.replace(List.of(
+                "break a LOSS 20 1700000000000",
+                "break b RESTART 20 1700000000000",
+                "client 3042040474670504061 70 1700000000000"));
+
+        serve(apache(BROADCAST, 1, "first", "g"), 69);
+        assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(20);
+
+        serve(apache(BROADCAST, 1, "first", "g"), 70);
+        assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(ALL);
+    }
+
     @Test
     void broadcastingConsumerIsCheckedForADayAfterACleanRestart() {
         add("a", Cause.RESTART, 10);
