@@ -127,6 +127,9 @@ public final class ListenerScanner {
             ListenerParameters parameters = new ListenerParameters(type, method, annotation.batch(), converter, beans);
             ListenerResults results = ListenerResults.of(
                     type, method, parameters, settings, this::resolve, () -> connections.template(settings.connection));
+            if (parameters.isManual()) {
+                AsyncFailures.report(bean, method);
+            }
             return new ListenerContainer(
                     name,
                     settings,
