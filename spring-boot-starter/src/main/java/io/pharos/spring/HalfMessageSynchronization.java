@@ -4,9 +4,11 @@ import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.producer.Transaction;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.spring.internal.RecordedMessage;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -16,6 +18,7 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessageSynchronization.class);
 
     private final Transaction transaction;
+    private final @Nullable RecordedMessage row;
 
     /** Savepoints that were created after the send. A rollback to any other one undoes the send. */
     private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -25,6 +28,7 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
 
     HalfMessageSynchronization(Transaction transaction) {
         this.transaction = transaction;
+        row = RecordedMessage.find(transaction.id());
     }
 
     @Override
@@ -40,17 +44,21 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
     /** Unlike {@link #afterCompletion}, it can throw to the application. */
     @Override
     public void afterCommit() {
-        end(!undone);
+        end(!isUndone());
     }
 
     /** Also follows a commit, if another synchronization has thrown before {@link #afterCommit}. */
     @Override
     public void afterCompletion(int status) {
-        if (!undone && status == STATUS_UNKNOWN) {
+        if (!isUndone() && status == STATUS_UNKNOWN) {
             transaction.close();
         } else if (!ended) {
-            end(!undone && status == STATUS_COMMITTED);
+            end(!isUndone() && status == STATUS_COMMITTED);
         }
+    }
+
+    private boolean isUndone() {
+        return undone || (row != null && row.isUndone());
     }
 
     private void end(boolean commit) {

@@ -20,15 +20,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** SpringExampleTest in the module interop has slow commits and crashes, on PostgreSQL. */
@@ -107,6 +112,64 @@ class TransactionTableTest extends StarterFixture {
             template.send(topic, "last");
 
             assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
+        });
+    }
+
+    @Test
+    void messageFollowsARollbackThatSpringDoesNotSee() {
+        checkout.run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            transactions.executeWithoutResult(status -> {
+                template.sendInTransaction(Message.of(topic, "kept"));
+                sql.execute("SAVEPOINT own");
+                template.sendInTransaction(Message.of(topic, "undone"));
+                sql.execute("ROLLBACK TO SAVEPOINT own");
+            });
+            template.send(topic, "last");
+
+            assertThat(read(topic, 2)).map(ReceivedMessage::text).containsExactly("kept", "last");
+            assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+        });
+    }
+
+    /** As PostgreSQL after an error: statements fail until the transaction ends, and its commit silently rolls back. */
+    private DataSource aborting(AtomicBoolean aborted) {
+        return new DelegatingDataSource(database) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection real = super.getConnection();
+                return (Connection) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                            boolean ends = List.of("commit", "rollback").contains(method.getName());
+                            if (ends && aborted.getAndSet(false)) {
+                                real.rollback();
+                            } else if (method.getName().endsWith("Statement") && aborted.get()) {
+                                throw new SQLException("current transaction is aborted", "25P02");
+                            }
+                            return method.invoke(real, arguments);
+                        });
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_SERIALIZABLE})
+    void commitOfAnAbortedTransactionFailsAndDeliversNothing(int isolation) {
+        AtomicBoolean aborted = new AtomicBoolean();
+        DataSource postgres = aborting(aborted);
+        TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(postgres));
+        local.setIsolationLevel(isolation);
+        withoutDatabase.withBean(DataSource.class, () -> postgres).run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            assertThatThrownBy(() -> local.executeWithoutResult(status -> {
+                        template.sendInTransaction(Message.of(topic, "aborted"));
+                        aborted.set(true);
+                    }))
+                    .isInstanceOf(DataAccessException.class)
+                    .hasMessageContaining("current transaction is aborted");
+            local.executeWithoutResult(status -> template.sendInTransaction(Message.of(topic, "committed")));
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("committed");
         });
     }
 

@@ -88,11 +88,15 @@ public final class JdbcTransactionChecker implements TransactionChecker {
 
     private boolean tableExists() {
         try {
-            execute("SELECT message_id, outcome, created_millis FROM " + table + " WHERE 1 = 0");
+            execute(selectNothing());
             return true;
         } catch (SQLException missing) {
             return false;
         }
+    }
+
+    private String selectNothing() {
+        return "SELECT message_id, outcome, created_millis FROM " + table + " WHERE 1 = 0";
     }
 
     /**
@@ -119,6 +123,24 @@ public final class JdbcTransactionChecker implements TransactionChecker {
         }
     }
 
+    /**
+     * Whether the local transaction still has the row of {@link #record}. Call it just before the commit if the transaction
+     * catches SQL errors or uses savepoints, and roll the message back if it is false. A serializable transaction is only
+     * tested for an earlier error, because reading the table would make it conflict with the others.
+     *
+     * @param connection that of the local transaction
+     * @throws SQLException also if an error has aborted the transaction, whose commit PostgreSQL would silently roll back
+     */
+    public boolean isRecorded(Connection connection, String transactionId) throws SQLException {
+        if (connection.getTransactionIsolation() != Connection.TRANSACTION_SERIALIZABLE) {
+            return find(connection, transactionId, 0) == Outcome.COMMIT;
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(selectNothing());
+            return true;
+        }
+    }
+
     @Override
     public Outcome check(ReceivedMessage message) {
         try {
@@ -129,7 +151,7 @@ public final class JdbcTransactionChecker implements TransactionChecker {
     }
 
     private Outcome check(Connection connection, ReceivedMessage message) throws SQLException {
-        Outcome recorded = find(connection, message.messageId());
+        Outcome recorded = find(connection, message.messageId(), CHECK_TIMEOUT_SECONDS);
         if (recorded != Outcome.UNKNOWN) {
             return recorded;
         }
@@ -142,7 +164,7 @@ public final class JdbcTransactionChecker implements TransactionChecker {
             return Outcome.ROLLBACK;
         } catch (SQLException failure) {
             if (isDuplicate(failure)) {
-                return find(connection, message.messageId());
+                return find(connection, message.messageId(), CHECK_TIMEOUT_SECONDS);
             }
             if (failure instanceof SQLTimeoutException || QUERY_CANCELED.equals(failure.getSQLState())) {
                 return Outcome.UNKNOWN;
@@ -162,11 +184,14 @@ public final class JdbcTransactionChecker implements TransactionChecker {
         });
     }
 
-    private Outcome find(Connection connection, String id) throws SQLException {
+    /** A timeout of 0 keeps that of the connection. */
+    private Outcome find(Connection connection, String id, int timeoutSeconds) throws SQLException {
         try (PreparedStatement select =
                 connection.prepareStatement("SELECT outcome FROM " + table + " WHERE message_id = ?")) {
             select.setString(1, id);
-            select.setQueryTimeout(CHECK_TIMEOUT_SECONDS);
+            if (timeoutSeconds > 0) {
+                select.setQueryTimeout(timeoutSeconds);
+            }
             try (ResultSet rows = select.executeQuery()) {
                 if (!rows.next()) {
                     return Outcome.UNKNOWN;

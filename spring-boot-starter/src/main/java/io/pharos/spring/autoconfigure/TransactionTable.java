@@ -3,6 +3,7 @@ package io.pharos.spring.autoconfigure;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.JdbcTransactionChecker;
 import io.pharos.client.producer.TransactionChecker;
+import io.pharos.spring.internal.RecordedMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Executors;
@@ -67,12 +68,30 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
         try {
             table.record(connection, transactionId);
         } catch (SQLException failure) {
-            String task = "recording a message in pharos.producer.transaction-table";
-            DataAccessException translated = new SQLExceptionSubclassTranslator().translate(task, null, failure);
-            throw translated != null ? translated : new UncategorizedSQLException(task, null, failure);
+            throw translate("recording a message in pharos.producer.transaction-table", failure);
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
         }
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            RecordedMessage.register(transactionId, () -> isRecorded(transactionId));
+        }
+    }
+
+    private boolean isRecorded(String transactionId) {
+        Connection connection = DataSourceUtils.getConnection(database);
+        try {
+            return table.isRecorded(connection, transactionId);
+        } catch (SQLException failure) {
+            throw translate(
+                    "verifying before the commit that no caught SQL error has aborted the transaction", failure);
+        } finally {
+            DataSourceUtils.releaseConnection(connection, database);
+        }
+    }
+
+    private static DataAccessException translate(String task, SQLException failure) {
+        DataAccessException translated = new SQLExceptionSubclassTranslator().translate(task, null, failure);
+        return translated != null ? translated : new UncategorizedSQLException(task, null, failure);
     }
 
     @Override
