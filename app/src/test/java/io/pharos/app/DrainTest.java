@@ -68,7 +68,7 @@ class DrainTest {
         assertThat(cluster.ok("drain status")).contains("No broker is draining");
 
         assertThat(cluster.fails("drain old -y --deadline 0s"))
-                .contains("Do not stop old", "--ignore-group billing")
+                .contains("Do not stop old", "offline, or it pops", "--ignore-group billing")
                 .doesNotContain("safe to stop");
         assertThatThrownBy(() -> send(old, "orders", "late")).hasMessageContaining("code 16");
         assertThat(cluster.fails("drain status -o json")).contains("\"safeToStop\":false", "\"kind\":\"lag\"");

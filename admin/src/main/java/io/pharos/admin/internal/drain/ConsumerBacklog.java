@@ -150,7 +150,9 @@ final class ConsumerBacklog {
             hint = "; " + hidden + " are in removed queues: run 'pharos topic update " + key.topic() + " --broker "
                     + broker.name() + " --read-queues " + ranges.size() + "'";
         } else if (members == null) {
-            hint = "; the group is offline: start it, or use --ignore-group " + key.group();
+            // Pop consumers send no heartbeats, so a group without members may be running.
+            hint = "; the group is offline, or it pops: start it if it is stopped, or use --ignore-group "
+                    + key.group();
         } else if (!members.subscriptions().containsKey(key.topic())) {
             hint =
                     "; no member subscribes to the topic: 'pharos group reset' can skip them, and 'pharos group forget' removes its offsets";
