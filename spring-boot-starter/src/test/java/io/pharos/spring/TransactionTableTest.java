@@ -33,6 +33,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -104,7 +105,7 @@ class TransactionTableTest extends StarterFixture {
             new TransactionTemplate(new TransactionTest.Database())
                     .executeWithoutResult(
                             status -> assertThatThrownBy(() -> template.sendInTransaction(Message.of(topic, "lost")))
-                                    .hasMessageContaining("auto-commit mode"));
+                                    .hasMessageContaining("does not use the database"));
             sql.execute("DROP TABLE outcomes");
             transactions.executeWithoutResult(
                     status -> assertThatThrownBy(() -> template.sendInTransaction(Message.of(topic, "lost")))
@@ -113,6 +114,39 @@ class TransactionTableTest extends StarterFixture {
 
             assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
         });
+    }
+
+    @Test
+    void transactionOfAnotherDatabaseIsRefusedAlthoughThePoolHasNoAutoCommit() {
+        DataSource pool = new DriverManagerDataSource("jdbc:h2:mem:" + group + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=OFF");
+        withoutDatabase.withBean(DataSource.class, () -> pool).run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            transactions.executeWithoutResult(
+                    status -> assertThatThrownBy(() -> template.sendInTransaction(Message.of(topic, "unrecorded")))
+                            .hasMessageContaining("does not use the database"));
+            template.send(topic, "last");
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
+        });
+    }
+
+    @Test
+    void transactionAwareProxyRecordsInTheTransactionOfItsTarget() {
+        withoutDatabase
+                .withBean(DataSource.class, () -> new TransactionAwareDataSourceProxy(database))
+                .run(context -> transactions.executeWithoutResult(
+                        status -> context.getBean(PharosTemplate.class).sendInTransaction(Message.of(topic, "a"))));
+
+        assertThat(sql.queryForList("SELECT outcome FROM outcomes", String.class))
+                .containsExactly("C");
+    }
+
+    @Test
+    void connectionInAutoCommitModeCannotRecord() throws SQLException {
+        JdbcTransactionChecker checker = checker();
+        try (Connection connection = database.getConnection()) {
+            assertThatThrownBy(() -> checker.record(connection, "id")).hasMessageContaining("auto-commit mode");
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
@@ -29,13 +31,15 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
 
     private final DataSource database;
     private final JdbcTransactionChecker table;
+    private final BooleanSupplier usesJta;
     private final ScheduledExecutorService cleanup = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "pharos-transaction-cleanup");
         thread.setDaemon(true);
         return thread;
     });
 
-    TransactionTable(DataSource database, JdbcTransactionChecker table) {
+    TransactionTable(DataSource database, JdbcTransactionChecker table, BooleanSupplier usesJta) {
+        this.usesJta = usesJta;
         this.database = database;
         this.table = table;
     }
@@ -64,6 +68,14 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
         Assert.state(
                 TransactionSynchronizationManager.isActualTransactionActive(),
                 "the transaction table needs a Spring transaction; send in a @Transactional method");
+        // Nothing would commit the row, so a check after a crash would roll back the message of a committed
+        // transaction.
+        Assert.state(
+                TransactionSynchronizationManager.hasResource(database)
+                        || database instanceof TransactionAwareDataSourceProxy
+                        || usesJta.getAsBoolean(),
+                "the Spring transaction does not use the database of pharos.producer.transaction-table; name that"
+                        + " database's transaction manager in @Transactional, or mark the right DataSource as @Primary");
         Connection connection = DataSourceUtils.getConnection(database);
         try {
             table.record(connection, transactionId);

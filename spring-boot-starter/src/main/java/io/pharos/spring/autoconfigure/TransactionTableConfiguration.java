@@ -13,6 +13,8 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.jta.TransactionFactory;
 import org.springframework.util.StringUtils;
 
 /** Answers transaction checks from the table that {@code pharos.producer.transaction-table} names. */
@@ -32,7 +34,10 @@ final class TransactionTableConfiguration {
     }
 
     @Bean(BEAN)
-    TransactionTable table(ObjectProvider<DataSource> databases, PharosProperties properties) {
+    TransactionTable table(
+            ObjectProvider<DataSource> databases,
+            ObjectProvider<PlatformTransactionManager> managers,
+            PharosProperties properties) {
         DataSource database = databases.getIfUnique();
         if (database == null) {
             throw new IllegalStateException("pharos.producer.transaction-table needs one DataSource bean; configure"
@@ -42,8 +47,8 @@ final class TransactionTableConfiguration {
         return new TransactionTable(
                 database,
                 new JdbcTransactionChecker(
-                        database,
-                        Objects.requireNonNull(producer.transactionTable()),
-                        producer.transactionRetention()));
+                        database, Objects.requireNonNull(producer.transactionTable()), producer.transactionRetention()),
+                // A JTA manager has no resource of its own. Its pools enlist their connections themselves.
+                () -> managers.stream().anyMatch(manager -> manager instanceof TransactionFactory));
     }
 }
