@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * FETCH_LOG (31081): reports a slave's progress and asks for the session's next {@link Batch}. A slave keeps several
- * fetches outstanding, and the master responds to them in order.
+ * FETCH_LOG (31081): reports a slave's progress and asks for the session's next {@link Batch}; the response's field
+ * {@code logStart} says where the master's log starts, unless that is 0. A slave keeps several fetches
+ * outstanding, and the master responds to them in order.
  *
  * @param from where the session starts; only the first fetch sets it
  * @param stored offset up to which the slave has the master's log
