@@ -216,6 +216,26 @@ class ConsumingTest {
                 .isZero();
     }
 
+    @Test
+    void aConsumerThatPullsAfterTheEndOfANewStoreReadsItFromTheStart() throws Exception {
+        join(first, "a");
+        assertThat(nextOffset(pull(first, 500, 500))).isZero();
+
+        join(first, "a", "CONSUME_ACTIVELY");
+        assertThat(nextOffset(litePull(500))).isZero();
+        assertThat(nextOffset(pull(first, 500, 0)))
+                .as("a pull consumer chooses its offsets")
+                .isEqualTo(10);
+
+        join(second, "b", "CONSUME_PASSIVELY", "BROADCASTING");
+        assertThat(nextOffset(pull(second, 500, 0))).isZero();
+    }
+
+    private static long nextOffset(Command moved) {
+        assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        return PullMessage.Answer.from(moved.ext()).nextOffset();
+    }
+
     private void resetToStart() throws Exception {
         assertThat(second.ask(broker, new InvokeBrokerToResetOffset(name, name, 0, 0L, -1, true))
                         .code())

@@ -74,6 +74,11 @@ final class GroupPositions implements Positions {
         String generation = generation(caller.topic());
         Evidence evidence = generations.evidence(caller);
         long validTo = evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
+        if (offset > bounds.maxOffset(caller.topic(), caller.queueId())
+                && offsets.isMaster()
+                && generations.mayHaveReadLostStore(caller)) {
+            validTo = 0;
+        }
         Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (redirect != null) {

@@ -74,6 +74,20 @@ public final class Generations {
         return doubted.isEmpty() || cursors.isFull() ? NO_DOUBT : new Evidence(doubted, lookedUp, false);
     }
 
+    /**
+     * Whether an offset after its queue's end shows that the caller has read a store that this one replaces. A new store casts no
+     * doubt without such proof, because most have no predecessor. Only pull consumers and tools choose such an offset themselves.
+     */
+    public boolean mayHaveReadLostStore(Caller caller) {
+        List<Break> breaks = history.of(caller.topic());
+        return caller.generation() == null
+                && caller.kind() != Caller.Kind.POLL
+                && caller.kind() != Caller.Kind.TOOL
+                && breaks.size() == 1
+                && breaks.get(0).cause() == Break.Cause.NEW_STORE
+                && breaks.get(0).isRecent(clock.wallMillis());
+    }
+
     /** The highest offset that a caller has received in the current generation, even if it is no longer doubted. */
     public long received(Caller caller) {
         Cursor cursor = cursors.find(caller.connection().id(), key(caller));
