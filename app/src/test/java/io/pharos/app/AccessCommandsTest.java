@@ -399,6 +399,21 @@ class AccessCommandsTest {
         });
     }
 
+    /** Apache RocketMQ has the servers' credential among its users, as the group "old" has here. */
+    @Test
+    void copyOfUsersLeavesOutTheServersCredential() throws Exception {
+        secure("a");
+        cluster.startBroker("old", SECURED[0], SECURED[1], SECURED[2], SECURED[3].replace("servers", "others"));
+        Path file =
+                privateFile("plain_acl.yml", "accounts: [{accessKey: servers, secretKey: old-secret, admin: true}]");
+        assertThat(admin("acl import " + file))
+                .containsPattern("a +ok +0 created")
+                .containsPattern("old +ok +1 created");
+
+        assertThat(admin("broker copy-metadata old a --dry-run")).doesNotContain("servers");
+        assertThat(cluster.run("doctor" + as("admin")).out()).doesNotContain("users differ");
+    }
+
     @Test
     void importOfAPlainFileCanBeRepeatedAndChangesNoUser() throws Exception {
         secure("a");

@@ -74,7 +74,11 @@ class MigratedUsersTest {
 
             assertThat(group.run(migrate).failed())
                     .contains("only on the Pharos broker: deleted (migrateAuthFromV1Enabled);");
-            assertThat(group.run(migrate + " --force").succeeded()).contains("Copied users with their rights: 3.");
+            assertThat(group.run(migrate + " --force").succeeded()).contains("Copied users with their rights: 2.");
+            assertThat(group.run("pharos user list" + as("admin", "next-secret"))
+                            .succeeded())
+                    .as("a stored copy would keep the servers' secret valid after its replacement")
+                    .containsPattern("servers +super .*credentials");
 
             assertThat(group.run("pharos user list" + as("admin", "first-secret"))
                             .failed())

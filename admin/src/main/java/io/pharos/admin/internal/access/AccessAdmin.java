@@ -330,9 +330,10 @@ public final class AccessAdmin {
     public static Map<BrokerUsers.Added, List<String>> addAll(
             BrokerUsers target, List<UserDetails> users, boolean replacesConfigured) {
         Map<BrokerUsers.Added, List<String>> results = new EnumMap<>(BrokerUsers.Added.class);
-        users.forEach(user -> results.computeIfAbsent(
-                        target.add(new AddUser(user, replacesConfigured)), first -> new ArrayList<>())
-                .add(user.name()));
+        target.withoutOwnCredentials(users)
+                .forEach(user -> results.computeIfAbsent(
+                                target.add(new AddUser(user, replacesConfigured)), first -> new ArrayList<>())
+                        .add(user.name()));
         return results;
     }
 

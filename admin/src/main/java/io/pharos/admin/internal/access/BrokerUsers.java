@@ -65,6 +65,29 @@ public record BrokerUsers(AdminClient client, String address) {
         return !Set.of("credentials", "aclEnable").contains(details.source());
     }
 
+    /** The names in a {@link #list} that are credentials of servers or operators. */
+    public static Set<String> superCredentials(List<UserDetails> listed) {
+        return listed.stream()
+                .filter(account ->
+                        account.source().equals("credentials") && account.user().isSuper())
+                .map(UserDetails::name)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Leaves out the super users that this broker has as credentials. Apache RocketMQ stores the servers' credential as
+     * such a user. A copy could not be changed or deleted, and its secret would outlive the credential.
+     */
+    public List<UserDetails> withoutOwnCredentials(List<UserDetails> users) {
+        if (users.stream().noneMatch(user -> user.user().isSuper())) {
+            return users;
+        }
+        Set<String> credentials = superCredentials(list());
+        return users.stream()
+                .filter(user -> !(user.user().isSuper() && credentials.contains(user.name())))
+                .toList();
+    }
+
     private List<UserDetails> read(boolean sealed) {
         List<UserDetails> all = new ArrayList<>();
         while (true) {

@@ -139,6 +139,13 @@ final class AccessChecks {
             BrokerClient first, BrokerClient other, Map<BrokerClient, List<UserDetails>> users) {
         Map<String, UserDetails> expected = byName(Objects.requireNonNull(users.get(first)));
         Map<String, UserDetails> actual = byName(Objects.requireNonNull(users.get(other)));
+        // Apache RocketMQ lists the servers' credential as a user, and no command copies it.
+        Stream.of(first, other)
+                .flatMap(broker -> BrokerUsers.superCredentials(Objects.requireNonNull(users.get(broker))).stream())
+                .forEach(name -> {
+                    expected.remove(name);
+                    actual.remove(name);
+                });
         List<String> differences = Stream.concat(expected.keySet().stream(), actual.keySet().stream())
                 .distinct()
                 .sorted()
@@ -164,7 +171,7 @@ final class AccessChecks {
     private static Map<String, UserDetails> byName(List<UserDetails> users) {
         return users.stream()
                 .filter(user -> !user.source().equals("credentials"))
-                .collect(Collectors.toMap(UserDetails::name, user -> user, (first, second) -> first));
+                .collect(Collectors.toMap(UserDetails::name, user -> user, (first, second) -> first, TreeMap::new));
     }
 
     private static @Nullable String difference(UserDetails one, UserDetails other) {

@@ -212,7 +212,7 @@ public final class MetadataCopy {
                 .collect(Collectors.toSet());
         return Map.of(
                 BrokerUsers.Added.CREATED,
-                users.stream()
+                BrokerUsers.of(target).withoutOwnCredentials(users).stream()
                         .map(UserDetails::name)
                         .filter(name -> !existing.contains(name))
                         .toList());
