@@ -360,6 +360,12 @@ class MirrorCommandsTest {
                 .contains("sent 1 messages", "refused 2 to orders", "All stay saved");
         rig.west.awaitMessagesEverywhere(List.of("copied0", "small0"));
         assertThat(rig.ok("mirror recover broker-a")).contains("orders 3");
+
+        assertThat(rig.expect(1, "drain broker-a --yes --deadline 0s")).contains("refused", "has saved messages");
+        String status = "drain status broker-a";
+        assertThat(rig.expect(1, status)).contains("has saved messages");
+        rig.ok("mirror recover broker-a --discard --yes");
+        assertThat(rig.expect(1, status)).doesNotContain("has saved messages");
     }
 
     @Test

@@ -228,6 +228,7 @@ public final class Drain {
         List<Blocker> blockers = new ArrayList<>(writers(snapshot, routes));
         List<Blocker> waiting = pending.find(snapshot);
         blockers.addAll(waiting);
+        blockers.addAll(SavedMessages.find(broker, snapshot.config(), warnings));
         if (!added.onlyDeliveries() || !waiting.isEmpty()) {
             cutoff = null;
         }

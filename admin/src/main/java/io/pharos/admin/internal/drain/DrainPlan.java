@@ -2,6 +2,7 @@ package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.rpc.Examples;
@@ -30,7 +31,11 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
         List<String> warnings = new ArrayList<>();
         orphans(broker.ref(), topics, routes).ifPresent(problems::add);
         routes.writable().failures().forEach(failure -> warnings.add(failure.detail()));
-        StopWrite.missingNameServers(broker.client(), broker.config())
+        KeyValues config = broker.config();
+        // They cannot be sent once writes have stopped. Each check of the drain has the warnings.
+        SavedMessages.find(broker, config, new ArrayList<>())
+                .forEach(saved -> problems.add(saved.subject() + " " + saved.detail()));
+        StopWrite.missingNameServers(broker.client(), config)
                 .ifPresent((broker.runtime().supportsDrain() ? warnings : problems)::add);
         List<String> ordered = topics.values().stream()
                 .filter(TopicAdmin::isOrdered)

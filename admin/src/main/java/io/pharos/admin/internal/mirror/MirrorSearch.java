@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.mirror;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
@@ -39,7 +40,11 @@ public final class MirrorSearch {
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Set<GetSyncStateData.Group> atControllers = ConcurrentHashMap.newKeySet();
 
-    private record Failure(String group, AdminException reason) {}
+    private record Failure(String group, AdminException reason) {
+        boolean meansNoRegion() {
+            return reason.kind() != AdminException.Kind.UNREACHABLE && !reason.hasCode(ResponseCode.NO_PERMISSION);
+        }
+    }
 
     private MirrorSearch(AdminClient client) {
         this.client = client;
@@ -85,6 +90,18 @@ public final class MirrorSearch {
                                 .map(Replica::address)
                                 .toList()));
         return search.result();
+    }
+
+    /** The group of one replica; empty if it has no region. Throws if that replica does not respond. */
+    public static Optional<Mirror> around(BrokerClient replica) {
+        MirrorSearch search = new MirrorSearch(replica.client());
+        String address = replica.ref().address();
+        search.visit(replica.name(), List.of(address));
+        Failure failure = search.failures.get(address);
+        if (failure != null && !failure.meansNoRegion()) {
+            throw failure.reason;
+        }
+        return search.result().stream().findFirst();
     }
 
     private boolean visitNameServer(String address) {
@@ -168,10 +185,7 @@ public final class MirrorSearch {
                                 "no replica of " + group.name() + " is registered, so it is left out")));
         unknown.keySet().removeIf(roster::isRetired);
         statuses.values().forEach(status -> unknown.remove(status.report().group()));
-        failures.values().stream()
-                .filter(failure -> failure.reason.kind() != AdminException.Kind.UNREACHABLE
-                        && !failure.reason.hasCode(ResponseCode.NO_PERMISSION))
-                .forEach(failure -> unknown.remove(failure.group));
+        failures.values().stream().filter(Failure::meansNoRegion).forEach(failure -> unknown.remove(failure.group));
         return List.copyOf(unknown.values());
     }
 
