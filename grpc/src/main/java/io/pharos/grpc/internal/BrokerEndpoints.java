@@ -111,7 +111,7 @@ final class BrokerEndpoints {
                     Quoted.bounded(key.address),
                     key.topic,
                     response == null
-                            ? failure
+                            ? String.valueOf(failure)
                             : Quoted.bounded(
                                     Objects.requireNonNullElse(response.remark(), "its grpcServerPort is not set")));
         }
