@@ -63,6 +63,13 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
 
     private void end(boolean commit) {
         ended = true;
+        if (commit && row != null && row.isInDoubt()) {
+            LOG.warn(
+                    "transaction may have been aborted by a caught SQL error, the broker checks it id=[{}]",
+                    transaction.id());
+            transaction.close();
+            return;
+        }
         try {
             if (commit) {
                 transaction.commit();

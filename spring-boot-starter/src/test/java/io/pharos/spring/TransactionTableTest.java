@@ -34,6 +34,8 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -130,6 +132,44 @@ class TransactionTableTest extends StarterFixture {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void transactionOfAnotherDatabaseIsRefusedAlthoughItHasUsedThePool(boolean proxied) {
+        DataSource pool = new DriverManagerDataSource("jdbc:h2:mem:" + group + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=OFF");
+        DataSource bean = proxied ? new TransactionAwareDataSourceProxy(pool) : pool;
+        withoutDatabase
+                .withBean(DataSource.class, () -> bean)
+                .run(context -> transactions.executeWithoutResult(status -> {
+                    new JdbcTemplate(bean).execute("SELECT 1");
+                    assertThatThrownBy(() -> context.getBean(PharosTemplate.class)
+                                    .sendInTransaction(Message.of(topic, "unrecorded")))
+                            .hasMessageContaining("does not use the database");
+                }));
+    }
+
+    @Test
+    void innermostTransactionMustBeThatOfTheTable() {
+        DataSourceTransactionManager otherManager =
+                new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+        otherManager.setTransactionExecutionListeners(List.of());
+        TransactionTemplate other = new TransactionTemplate(otherManager);
+        checkout.withBean("own", PlatformTransactionManager.class, transactions::getTransactionManager)
+                .withBean("other", PlatformTransactionManager.class, () -> otherManager)
+                .run(context -> {
+                    PharosTemplate template = context.getBean(PharosTemplate.class);
+                    transactions.executeWithoutResult(outer -> {
+                        other.executeWithoutResult(inner -> transactions.executeWithoutResult(joined ->
+                                assertThatThrownBy(() -> template.sendInTransaction(Message.of(topic, "early")))
+                                        .hasMessageContaining("does not use the database")));
+                        template.sendInTransaction(Message.of(topic, "after"));
+                    });
+                    other.executeWithoutResult(outer -> transactions.executeWithoutResult(
+                            inner -> template.sendInTransaction(Message.of(topic, "inside"))));
+
+                    assertThat(read(topic, 2)).map(ReceivedMessage::text).containsExactly("after", "inside");
+                });
+    }
+
     @Test
     void transactionAwareProxyRecordsInTheTransactionOfItsTarget() {
         withoutDatabase
@@ -204,6 +244,39 @@ class TransactionTableTest extends StarterFixture {
             local.executeWithoutResult(status -> template.sendInTransaction(Message.of(topic, "committed")));
 
             assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("committed");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void errorThatIsCaughtDuringTheCommitDeliversNothing(boolean sendsDuringCommit) {
+        AtomicBoolean aborted = new AtomicBoolean();
+        DataSource postgres = aborting(aborted);
+        TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(postgres));
+        withoutDatabase.withBean(DataSource.class, () -> postgres).run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            local.executeWithoutResult(status -> {
+                if (!sendsDuringCommit) {
+                    template.sendInTransaction(Message.of(topic, "aborted"));
+                }
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        if (sendsDuringCommit) {
+                            template.sendInTransaction(Message.of(topic, "aborted"));
+                        }
+                        aborted.set(true);
+                    }
+                });
+            });
+            template.send(topic, "last");
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
+            await().until(() -> {
+                PHAROS.advance(Duration.ofSeconds(10));
+                return sql.queryForList("SELECT outcome FROM outcomes", String.class)
+                        .equals(List.of("R"));
+            });
         });
     }
 

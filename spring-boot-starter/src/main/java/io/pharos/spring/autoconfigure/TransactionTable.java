@@ -10,7 +10,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +18,6 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
@@ -31,15 +29,15 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
 
     private final DataSource database;
     private final JdbcTransactionChecker table;
-    private final BooleanSupplier usesJta;
+    private final TableTransactions transactions;
     private final ScheduledExecutorService cleanup = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "pharos-transaction-cleanup");
         thread.setDaemon(true);
         return thread;
     });
 
-    TransactionTable(DataSource database, JdbcTransactionChecker table, BooleanSupplier usesJta) {
-        this.usesJta = usesJta;
+    TransactionTable(DataSource database, JdbcTransactionChecker table, TableTransactions transactions) {
+        this.transactions = transactions;
         this.database = database;
         this.table = table;
     }
@@ -52,6 +50,7 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
         } catch (SQLException failure) {
             throw new IllegalStateException("pharos.producer.transaction-table: " + failure.getMessage(), failure);
         }
+        transactions.watchManagers();
         Future<?> unused = cleanup.scheduleWithFixedDelay(this::deleteExpired, 0, CLEANUP_MINUTES, TimeUnit.MINUTES);
     }
 
@@ -71,9 +70,7 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
         // Nothing would commit the row, so a check after a crash would roll back the message of a committed
         // transaction.
         Assert.state(
-                TransactionSynchronizationManager.hasResource(database)
-                        || database instanceof TransactionAwareDataSourceProxy
-                        || usesJta.getAsBoolean(),
+                transactions.isCurrent(),
                 "the Spring transaction does not use the database of pharos.producer.transaction-table; name that"
                         + " database's transaction manager in @Transactional, or mark the right DataSource as @Primary");
         Connection connection = DataSourceUtils.getConnection(database);

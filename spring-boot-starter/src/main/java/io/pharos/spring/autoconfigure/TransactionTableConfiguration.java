@@ -14,7 +14,6 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.jta.TransactionFactory;
 import org.springframework.util.StringUtils;
 
 /** Answers transaction checks from the table that {@code pharos.producer.transaction-table} names. */
@@ -48,7 +47,6 @@ final class TransactionTableConfiguration {
                 database,
                 new JdbcTransactionChecker(
                         database, Objects.requireNonNull(producer.transactionTable()), producer.transactionRetention()),
-                // A JTA manager has no resource of its own. Its pools enlist their connections themselves.
-                () -> managers.stream().anyMatch(manager -> manager instanceof TransactionFactory));
+                new TableTransactions(database, managers));
     }
 }

@@ -13,6 +13,7 @@ public final class RecordedMessage implements TransactionSynchronization {
     private final Key key;
     private final BooleanSupplier hasRow;
     private boolean undone;
+    private boolean inDoubt;
 
     private record Key(String transactionId) {}
 
@@ -39,9 +40,27 @@ public final class RecordedMessage implements TransactionSynchronization {
         return undone;
     }
 
+    /** Whether the row could not be read at the commit, which may or may not have rolled back. */
+    public boolean isInDoubt() {
+        return inDoubt;
+    }
+
     @Override
     public void beforeCommit(boolean readOnly) {
         undone = !hasRow.getAsBoolean();
+    }
+
+    /**
+     * The application's own callbacks can run SQL after {@link #beforeCommit}, and Spring does not call that for a message that
+     * one of them sends. An exception cannot stop the commit any more.
+     */
+    @Override
+    public void beforeCompletion() {
+        try {
+            undone = undone || !hasRow.getAsBoolean();
+        } catch (RuntimeException unreadable) {
+            inDoubt = true;
+        }
     }
 
     @Override
