@@ -68,6 +68,20 @@ class PopOperationsTest {
     }
 
     @Test
+    void aGroupIsDeletedOnlyAfterItsConsumersAreClosed() {
+        PoppedMessage held = consumer.receive(1, LONG.multipliedBy(5), LONG).get(0);
+        cluster.ok("group create idle");
+        cluster.ok("group delete idle -y");
+        assertThat(cluster.fails("group delete billing -y")).contains("has running pop consumers");
+        consumer.changeInvisibleTime(held, LONG.multipliedBy(5));
+
+        consumer.close();
+
+        cluster.ok("group delete billing -y");
+        assertThat(broker.groups()).doesNotContainKey("billing");
+    }
+
+    @Test
     void aResentDeadLetterReachesTheGroup() {
         consumer.changeInvisibleTime(consumer.receive(1, LONG, LONG).get(0), Duration.ZERO);
         CompletableFuture<List<PoppedMessage>> waiting =

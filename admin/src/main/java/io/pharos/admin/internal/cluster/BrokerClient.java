@@ -101,6 +101,12 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 GetGroupLag::decodeQueues);
     }
 
+    /** Whether pop consumers of Pharos's Java client, which are not members, are connected. Only Pharos 1.1 and later know. */
+    public boolean hasPopConsumers(String group) {
+        return GetGroupLag.hasPopConsumers(call(new GetGroupLag(group, null), ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
+                .ext());
+    }
+
     public SortedMap<String, TopicConfig> topics() {
         return read(new GetAllTopicConfig(TablePage.WHOLE), TopicTable::decode).topics();
     }

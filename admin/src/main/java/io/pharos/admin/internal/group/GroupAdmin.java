@@ -21,6 +21,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates and deletes consumer groups. */
 public final class GroupAdmin {
+    private static final int DISCONNECT_CHECKS = 10;
+    private static final Duration DISCONNECT_PAUSE = Duration.ofMillis(200);
+
     private final AdminClient client;
     private final Discovery discovery;
 
@@ -185,6 +190,7 @@ public final class GroupAdmin {
         Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
         discovery.requireAllToAccept(tables);
         scope.requireOneCluster(tables);
+        tables.value().keySet().forEach(broker -> requireNoPopConsumers(broker, group));
         List<String> ownTopics = List.of(Names.RETRY + group, Names.DEAD_LETTERS + group);
         List<Outcome> outcomes = new ArrayList<>(discovery.change(tables, (broker, topics) -> {
             ownTopics.stream()
@@ -197,6 +203,16 @@ public final class GroupAdmin {
             outcomes.addAll(discovery.deleteRoutes(cluster, ownTopics, "retry and dead-letter routes deleted"));
         }
         return outcomes;
+    }
+
+    /** A consumer that has just been closed does not unregister, so the broker may need a moment to notice. */
+    private static void requireNoPopConsumers(BrokerClient broker, String group) {
+        for (int checks = 1; broker.hasPopConsumers(group); checks++) {
+            if (checks == DISCONNECT_CHECKS) {
+                throw AdminException.rejected("group " + group + " has running pop consumers; stop them first");
+            }
+            LockSupport.parkNanos(DISCONNECT_PAUSE.toNanos());
+        }
     }
 
     private Partial<List<Group>> read(Scope scope, Predicate<String> selected) {

@@ -19,6 +19,11 @@ public interface LagFacts {
         default boolean isPopping(String group, String topic) {
             return false;
         }
+
+        /** Whether a group has a connected pop consumer that is not a member. */
+        default boolean hasConsumers(String group) {
+            return false;
+        }
     }
 
     default Pops pops() {

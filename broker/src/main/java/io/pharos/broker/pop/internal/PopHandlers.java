@@ -38,6 +38,7 @@ public final class PopHandlers {
     private final PullObserver observer;
     private final AccessGuard guard;
     private final ExtensionPoint<LiteReceipts> lite;
+    private final PopConnections consumers = new PopConnections();
 
     /** {@code observer} is notified of delivered messages. */
     public PopHandlers(
@@ -62,16 +63,24 @@ public final class PopHandlers {
                 .on(disk, PeekMessage.SPEC, Handler.answering((request, exchange) -> peek(request)));
     }
 
+    /** Whether a consumer of Pharos's Java client has popped for a group, and is still connected. */
+    public boolean hasConsumers(String group) {
+        return consumers.hasOpen(group);
+    }
+
     private CompletionStage<Reply> pop(PopMessage request, Exchange exchange) {
         BooleanSupplier allowed = guard.watch(
                 exchange, Action.SUB, List.of(Resource.group(request.group()), Resource.topic(request.topic())));
         int bulkMessages = BulkPop.maxMessagesOf(exchange.command().ext());
         boolean isBulk = bulkMessages > 0;
         int granted = isBulk && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : bulkMessages;
-        return service.pop(request, granted, exchange.connection(), allowed)
-                .thenApply(popped -> popped.deliveries().isEmpty()
-                        ? nothing(PopCodes.POLLING_TIMEOUT, popped)
-                        : delivered(request, isBulk, popped));
+        CompletableFuture<Popped> result = service.pop(request, granted, exchange.connection(), allowed);
+        if (isBulk) {
+            consumers.popped(request.group(), exchange.connection());
+        }
+        return result.thenApply(popped -> popped.deliveries().isEmpty()
+                ? nothing(PopCodes.POLLING_TIMEOUT, popped)
+                : delivered(request, isBulk, popped));
     }
 
     private Reply delivered(PopMessage request, boolean isBulk, Popped popped) {

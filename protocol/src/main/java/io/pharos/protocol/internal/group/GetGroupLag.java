@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_GROUP_LAG (31250): what a group is owed, by queue. An extension.
  *
- * <p>Responses: 0 with a JSON array of {@link Queue}s.
+ * <p>Responses: 0 with a JSON array of {@link Queue}s, and a {@link #header}.
  *
  * @param topic the topic to report even if the group does not consume it; null for those that it consumes, and its retry topics
  */
@@ -27,6 +27,7 @@ public record GetGroupLag(String group, @Nullable String topic) implements Reque
     public static final RequestSpec<GetGroupLag> SPEC = new RequestSpec<>(31_250, "GET_GROUP_LAG", GetGroupLag::decode);
 
     private static final String WHAT = "group lag";
+    private static final String POP_CONSUMERS = "hasPopConsumers";
 
     /** Whether the unconsumed messages of a queue are part of the group's lag. */
     public enum State {
@@ -50,6 +51,16 @@ public record GetGroupLag(String group, @Nullable String topic) implements Reque
         public long first() {
             return Math.min(max, Math.max(min, offset));
         }
+    }
+
+    /** The header of a response. It reports whether pop consumers that are not members are connected. */
+    public static ExtFields header(boolean hasPopConsumers) {
+        return ExtFields.builder().put(POP_CONSUMERS, hasPopConsumers).build();
+    }
+
+    /** Reads a {@link #header}; false for any other response. */
+    public static boolean hasPopConsumers(ExtFields response) {
+        return Boolean.parseBoolean(response.get(POP_CONSUMERS));
     }
 
     public static byte[] encode(List<Queue> queues) {

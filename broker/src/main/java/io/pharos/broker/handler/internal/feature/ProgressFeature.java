@@ -167,9 +167,12 @@ public final class ProgressFeature implements Feature {
     private Reply lagOf(GetGroupLag request) {
         String topic = request.topic();
         Set<String> topics = topic == null ? lag().topicsOf(request.group()) : Set.of(topic);
-        return Reply.ok(GetGroupLag.encode(topics.stream()
-                .flatMap(name -> lag().of(request.group(), name).stream())
-                .toList()));
+        boolean hasPopConsumers = pops.orElse(LagFacts.Pops.NONE).hasConsumers(request.group());
+        return Reply.ok(
+                GetGroupLag.header(hasPopConsumers),
+                GetGroupLag.encode(topics.stream()
+                        .flatMap(name -> lag().of(request.group(), name).stream())
+                        .toList()));
     }
 
     public GroupLag lag() {

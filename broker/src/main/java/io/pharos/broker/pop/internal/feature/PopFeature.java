@@ -336,6 +336,11 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
         return service.hasPops(group, topic) || service.holdsMessages(group, topic);
     }
 
+    @Override
+    public boolean hasConsumers(String group) {
+        return handlers.hasConsumers(group);
+    }
+
     /** Whether Apache RocketMQ's push consumers of a group are told to pop from a topic. */
     public boolean assignsPop(String group, String topic) {
         SetRequestMode mode = modes.find(group, topic);
