@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -16,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of docs/cluster/nameserver.md, as an operator types them. */
 @Tag(Tags.INTEGRATION)
@@ -123,6 +128,37 @@ class RosterGuideTest {
 
         assertThat(emptied.topics()).containsKey("orders");
         await().untilAsserted(() -> assertThat(cluster.run("doctor").out()).startsWith("No problems"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumerOfAReplacedStoreReadsTheNewOneFromTheStart(boolean isRemoved) throws Exception {
+        BrokerClient second = addSecond();
+        assertThat(nextOffsetOfAPullInTheMiddle(second))
+                .as("a group's first store")
+                .isEqualTo(3);
+
+        stopSecond();
+        Files.move(directory.resolve("broker-b"), directory.resolve("lost"));
+        if (isRemoved) {
+            type("The roster", 0);
+        }
+        BrokerClient emptied = cluster.startBroker("broker-b");
+        type("When a store is replaced", 0);
+
+        assertThat(nextOffsetOfAPullInTheMiddle(emptied)).isZero();
+    }
+
+    /** Stores three messages, and pulls at offset 2 as Apache RocketMQ's pull consumer does. */
+    private static long nextOffsetOfAPullInTheMiddle(BrokerClient broker) {
+        for (int i = 0; i < 3; i++) {
+            TestCluster.send(broker, "orders", "order " + i);
+        }
+        PullMessage pull = new PullMessage(
+                false, "billing", "orders", 0, 2, 32, PullMessage.SUBSCRIPTION, 0, 0, "*", 1, Subscription.TAG, null);
+        return PullMessage.Answer.from(
+                        broker.call(pull, ResponseCode.PULL_OFFSET_MOVED).ext())
+                .nextOffset();
     }
 
     @Test

@@ -140,6 +140,7 @@ final class BrokerFeatures {
         var nameServers = features.add(
                         new RegistrationFeature(context, store, state.topics, access, threads.registration()))
                 .nameServers();
+        nameServers.onStoreReplaced(state.offsets.table().replicated()::storeReplaced);
         var clients = features.add(new ClientsFeature(
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
         var queues = new GroupQueues(store, state.dropped);

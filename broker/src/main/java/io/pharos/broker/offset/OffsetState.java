@@ -1,6 +1,7 @@
 package io.pharos.broker.offset;
 
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
+import io.pharos.broker.position.internal.Break;
 import io.pharos.broker.position.internal.Break.Cause;
 import io.pharos.broker.position.internal.HistoryFormat;
 import io.pharos.broker.state.internal.ChangeLog;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,9 @@ final class OffsetState implements ReplicatedOffsets {
     /** Whether the store is a copy, of another master's or of a directory, whose original may have got further. */
     private volatile boolean isCopy;
 
+    /** The break with which this master has started an empty store, until it is known to replace another one. */
+    private final AtomicReference<@Nullable Break> newStore = new AtomicReference<>();
+
     /** The break with which the next master starts, if any. */
     private volatile Supplier<Optional<Cause>> nextBreak = () -> Optional.of(causeAtStartup());
 
@@ -115,7 +120,8 @@ final class OffsetState implements ReplicatedOffsets {
         List<GroupTopic> rewound = positions.rewindLost(end);
         local.addAll(rewound);
         (rewound.isEmpty() ? nextBreak.get() : Optional.of(Cause.LOSS)).ifPresent(cause -> {
-            unloggedHistory.add(HistoryFormat.line(positions.addBreak(cause, end), null));
+            Break added = addBreak(cause, end);
+            newStore.set(cause == Cause.NEW_STORE ? added : null);
             // An empty log stays empty. Its break goes with the first commits.
             isHistoryDue = cause != Cause.NEW_STORE;
         });
@@ -132,8 +138,23 @@ final class OffsetState implements ReplicatedOffsets {
     }
 
     @Override
+    public void storeReplaced() {
+        Break start = newStore.getAndSet(null);
+        if (start != null) {
+            addBreak(Cause.LOSS, start.logOffset());
+        }
+    }
+
+    private Break addBreak(Cause cause, long logOffset) {
+        Break added = positions.addBreak(cause, logOffset);
+        unloggedHistory.add(HistoryFormat.line(added, null));
+        return added;
+    }
+
+    @Override
     public void stop() {
         master = false;
+        newStore.set(null);
         isHistoryDue = false;
         unloggedHistory.clear();
         onApply.clear();

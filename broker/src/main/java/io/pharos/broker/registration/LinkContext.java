@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
  *
  * @param networks the value of {@code advertisedAddresses}
  * @param storeId empty if the store has none
+ * @param onStoreReplaced runs when a name server says that the group had another store before
  * @param encoder builds the registrations
  * @param orderTopics receives the table of ordered topics from responses
  * @param scheduler the thread on which all work of the links runs
@@ -23,6 +24,7 @@ record LinkContext(
         Supplier<RegistrationProfile> profile,
         Supplier<String> networks,
         Supplier<String> storeId,
+        Runnable onStoreReplaced,
         RegistrationEncoder encoder,
         Consumer<SortedMap<String, String>> orderTopics,
         NameServerConnector connector,

@@ -255,7 +255,12 @@ final class NameServerLink {
             if (response.code() != ResponseCode.SUCCESS) {
                 registering = false;
                 backOff("the registration was refused with code " + response.code() + ": " + response.remark());
-            } else if (unregistration != null) {
+                return;
+            }
+            if (response.ext().get(StoreId.REPLACES) != null) {
+                context.onStoreReplaced().run();
+            }
+            if (unregistration != null) {
                 registering = false;
                 sendUnregister();
             } else if (piece + 1 < registration.bodies().size()) {

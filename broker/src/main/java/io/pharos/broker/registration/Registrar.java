@@ -78,6 +78,7 @@ public final class Registrar {
     private volatile RegistrationProfile profile;
     private volatile String networks = "";
     private volatile String storeId = "";
+    private volatile Runnable onStoreReplaced = () -> {};
     private Scheduler.@Nullable Cancellation discovering;
     private boolean flushScheduled;
     private boolean unregistering;
@@ -106,6 +107,7 @@ public final class Registrar {
                 () -> profile,
                 () -> networks,
                 () -> storeId,
+                () -> onStoreReplaced.run(),
                 encoder,
                 orderTopics,
                 tools.connector,
@@ -175,9 +177,14 @@ public final class Registrar {
         networks = addresses;
     }
 
-    /** Sets the id of the broker's store, which the name servers record. Call it before the start. */
-    public void identifyStore(String id) {
+    /**
+     * Sets the id of the broker's store, which the name servers record. Call it before the start.
+     *
+     * @param onReplaced runs whenever a name server says that the group had another store before; must not block
+     */
+    public void identifyStore(String id, Runnable onReplaced) {
         storeId = id;
+        onStoreReplaced = onReplaced;
     }
 
     /**

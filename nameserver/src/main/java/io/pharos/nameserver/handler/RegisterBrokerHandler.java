@@ -13,6 +13,7 @@ import io.pharos.nameserver.route.RegistrationHeader;
 import io.pharos.nameserver.route.RegistrationResult;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.frame.BodyCrc;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -75,7 +76,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                 : null;
         if (same != null) {
             observer.registered(Outcome.UNCHANGED, request.body().remaining());
-            return CompletableFuture.completedFuture(reply(same));
+            return CompletableFuture.completedFuture(reply(same, false));
         }
         CompletableFuture<Reply> response = new CompletableFuture<>();
         try {
@@ -94,16 +95,18 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                     decode(request, exchange.command().version(), header.identity());
             aliases.store(request.brokerName(), request.brokerAddr(), networksOf(exchange), membership::groupAt);
             Origin origin = new Origin(connection, exchange.connection()::isOpen);
+            String store = exchange.command().ext().get(StoreId.FIELD);
+            boolean replacesStore = membership.replacesStore(header.identity(), store);
             RegistrationResult result = membership.register(
                     header.identity(),
-                    exchange.command().ext().get(StoreId.FIELD),
+                    store,
                     connection,
                     decoded.registration(),
                     () -> routes.register(header, decoded.registration(), decoded.body(), origin)
                             .toCompletableFuture()
                             .join());
             observer.registered(Outcome.CHANGED, request.body().remaining());
-            response.complete(reply(result));
+            response.complete(reply(result, replacesStore));
         } catch (RuntimeException failure) {
             refuse(request, header.identity(), connection, failure, response);
         }
@@ -144,13 +147,17 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                 full ? compressed : 0);
     }
 
-    private Reply reply(RegistrationResult result) {
-        RegisterBroker.Answer response = new RegisterBroker.Answer(result.haServerAddress(), result.masterAddress());
+    private Reply reply(RegistrationResult result, boolean replacesStore) {
+        ExtFields.Builder fields = ExtFields.builder().put(StoreId.REPLACES, replacesStore ? true : null);
+        new RegisterBroker.Answer(result.haServerAddress(), result.masterAddress())
+                .toExt()
+                .forEach(fields::put);
+        ExtFields response = fields.build();
         if (!config.live().returnOrderTopicConfigToBroker()) {
-            return Reply.ok(response.toExt());
+            return Reply.ok(response);
         }
         return kv.encoded(KvStore.ORDER_TOPICS)
-                .map(table -> Reply.ok(response.toExt(), table))
-                .orElseGet(() -> Reply.ok(response.toExt()));
+                .map(table -> Reply.ok(response, table))
+                .orElseGet(() -> Reply.ok(response));
     }
 }

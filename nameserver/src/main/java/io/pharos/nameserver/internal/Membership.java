@@ -95,6 +95,17 @@ public final class Membership {
         return result;
     }
 
+    /** Whether a master's store takes the place of another one. Call it before the registration records the store. */
+    public boolean replacesStore(BrokerIdentity broker, @Nullable String storeId) {
+        return broker.brokerId() == 0
+                && storeId != null
+                && roster.find(broker.brokerName())
+                        .filter(group -> group.replicas().containsKey(0L))
+                        .filter(group ->
+                                group.lostStore() != null || !group.stores().containsValue(storeId))
+                        .isPresent();
+    }
+
     /** Removes the routes of the outdated stores that registered here before this name server had learned of their state. */
     public void evictOutdated() {
         if (roster.groups().stream().noneMatch(this::isServingOutdated)) {

@@ -32,6 +32,9 @@ public interface ReplicatedOffsets extends StateComponent, MasterService {
      */
     void setLogComplete(boolean isComplete);
 
+    /** The group had another store before. If this master has started with an empty one, all earlier messages are lost. */
+    void storeReplaced();
+
     /** Appends the commits so far, and completes once they are confirmed. Fails if the log refuses them. May block. */
     CompletableFuture<Void> replicate();
 

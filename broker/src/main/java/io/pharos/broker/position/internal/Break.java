@@ -18,7 +18,7 @@ public record Break(String generation, Cause cause, long logOffset, long millis)
 
     /** What has happened. The names are stored. */
     public enum Cause {
-        /** A master starts with an empty store, which may replace a lost one. */
+        /** A master starts with an empty store, which may replace a lost one. If a name server says so, a loss follows. */
         NEW_STORE,
         /** A master starts after a clean stop. Nothing is lost, unless its volume is an older snapshot. */
         RESTART,

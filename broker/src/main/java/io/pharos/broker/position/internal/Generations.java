@@ -75,8 +75,8 @@ public final class Generations {
     }
 
     /**
-     * Whether an offset after its queue's end shows that the caller has read a store that this one replaces. A new store casts no
-     * doubt without such proof, because most have no predecessor. Only pull consumers and tools choose such an offset themselves.
+     * Whether an offset after its queue's end shows that the caller has read a store that this one replaces. That is the only
+     * proof where the name servers keep no roster. Only pull consumers and tools choose such an offset themselves.
      */
     public boolean mayHaveReadLostStore(Caller caller) {
         List<Break> breaks = history.of(caller.topic());

@@ -7,6 +7,9 @@ public final class StoreId {
     /** The field of a registration that has it. */
     public static final String FIELD = "pharosStoreId";
 
+    /** The field of the response that tells a master that its group had another store before. */
+    public static final String REPLACES = "pharosReplacesStore";
+
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}");
 
     private StoreId() {}

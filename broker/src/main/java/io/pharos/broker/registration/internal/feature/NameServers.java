@@ -44,6 +44,7 @@ public final class NameServers implements AutoCloseable {
     private final RemotingClient client;
     private final Registrar registrar;
     private volatile List<String> addresses;
+    private volatile Runnable onStoreReplaced = () -> {};
     private boolean started;
     private boolean withdrawn;
     private volatile long epoch;
@@ -89,7 +90,7 @@ public final class NameServers implements AutoCloseable {
         registrar.advertise(config.get(BrokerKeys.ADVERTISED_ADDRESSES));
         String store = StoreIdFile.load(config.place(BrokerKeys.STORE_PATH_ROOT_DIR), FileOps.system());
         if (store != null) {
-            registrar.identifyStore(store);
+            registrar.identifyStore(store, () -> onStoreReplaced.run());
         }
     }
 
@@ -101,6 +102,11 @@ public final class NameServers implements AutoCloseable {
                         Duration.ofMillis(config.get(BrokerKeys.REGISTER_NAME_SERVER_PERIOD)),
                         RegistrarSettings.DEFAULT.heartbeat())
                 .withTimeout(Duration.ofMillis(config.get(BrokerKeys.REGISTER_BROKER_TIMEOUT_MILLS)));
+    }
+
+    /** Sets what runs when a name server says that the group had another store before. It must not block. */
+    public void onStoreReplaced(Runnable action) {
+        onStoreReplaced = action;
     }
 
     /** Registers the handlers for requests that name servers send to the broker's own port. */
