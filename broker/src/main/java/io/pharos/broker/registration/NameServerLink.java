@@ -440,7 +440,7 @@ final class NameServerLink {
 
     private void failed(String reason, boolean stillRegistered) {
         endWaiting();
-        String bounded = Quoted.bounded(reason);
+        String bounded = Quoted.boundedReason(reason);
         boolean isNew = (status.registered() && !stillRegistered) || !bounded.equals(status.failure());
         status = status.failed(context.clock().wallMillis(), bounded, stillRegistered && status.registered());
         if (isNew && context.logLimiter().allows()) {

@@ -42,6 +42,7 @@ final class FakeNameServer {
 
     final String address;
     Mode mode = Mode.HEALTHY;
+    String refusal = "not you";
     byte[] orderTopics = {};
 
     /** The received requests in order: {@code 103 topics}, {@code 322}, {@code 104}, {@code connect}. */
@@ -160,7 +161,7 @@ final class FakeNameServer {
         }
         requests.add("103 " + registration.topics().size() + (request.compressed() ? " deflated" : ""));
         if (mode == Mode.REFUSING) {
-            return Reply.failed(1, "not you");
+            return Reply.failed(1, refusal);
         }
         boolean differs = !registration.dataVersion().equals(version);
         registration.topics().forEach((name, topic) -> {

@@ -228,6 +228,20 @@ class RegistrarTest {
     }
 
     @Test
+    void refusalKeepsItsRemedyButIsBounded() {
+        FakeNameServer server = server("ns1:9876");
+        server.mode = FakeNameServer.Mode.REFUSING;
+        server.refusal = "cause ".repeat(50) + "; run 'pharos broker add b --keep-data'";
+        Registrar registrar = start(RegistrarSettings.DEFAULT);
+        advance(Duration.ofMinutes(1));
+        assertThat(registrar.status().get(0).failure()).endsWith(server.refusal);
+
+        server.refusal = "line\n".repeat(1_000);
+        advance(Duration.ofMinutes(1));
+        assertThat(registrar.status().get(0).failure()).hasSize(603).doesNotContain("\n");
+    }
+
+    @Test
     void aStateThatCannotBeReadIsTriedAgain() {
         FakeNameServer server = server("ns1:9876");
         boolean[] broken = {true};
