@@ -42,6 +42,14 @@ public record Finding(Check check, String subject, String problem, String remedy
 
     /** A server that denies the caller is running, so the remedies for a dead one would do harm. */
     static Finding denied(String subject, String denial) {
+        if (denial.contains("has a secret that this broker cannot decrypt")) {
+            // The caller's credential may be right, and other stored users fail in the same way.
+            return new Finding(
+                    Check.NOT_CHECKED,
+                    subject,
+                    denial,
+                    "restart it with the userKeyFile of its group; during a rotation, name the other key in otherUserKeyFile");
+        }
         return new Finding(
                 Check.NOT_CHECKED,
                 subject,
