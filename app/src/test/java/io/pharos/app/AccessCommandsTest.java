@@ -160,6 +160,9 @@ class AccessCommandsTest {
         cluster.ok("produce orders one --key k" + as("billing"));
         admin("acl grant billing Sub Group:TOOLS_CONSUMER");
         assertThat(cluster.ok("consume orders --count 1" + as("billing"))).isEqualTo("one\n");
+        cluster.ok("produce payroll secret" + as("admin"));
+        assertThat(cluster.fails("consume payroll --count 1" + as("billing")))
+                .contains("no permission to access Topic:payroll");
         admin("acl grant billing List *");
         admin("acl grant billing Create Topic:invoices");
         cluster.ok("topic create invoices" + as("billing"));

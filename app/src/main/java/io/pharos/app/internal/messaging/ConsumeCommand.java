@@ -14,8 +14,10 @@ import io.pharos.client.error.CorruptMessageException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.ResponseCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ import picocli.CommandLine.Parameters;
 public final class ConsumeCommand extends MessagingCommand {
     private static final int MAX_POLL = 500;
     private static final Duration INVISIBLE_TIME = Duration.ofSeconds(30);
+
+    /** The remark of a broker or topic that is not readable for now, as during a migration. It has a denial's code. */
+    private static final String PAUSED = "pulling message is forbidden";
 
     @Parameters(paramLabel = "TOPIC", description = "The topic to read.")
     private String topic = "";
@@ -124,8 +129,11 @@ public final class ConsumeCommand extends MessagingCommand {
             if (commandLine().getOut().checkError()) {
                 return group == null ? DONE : fail("standard output is closed; the last messages were not committed");
             }
-            Optional<PharosException> unread =
-                    consumer.fetchFailures().values().stream().findFirst();
+            Map<MessageQueue, PharosException> failures = consumer.fetchFailures();
+            Optional<PharosException> unread = failures.values().stream().findFirst();
+            if (messages.isEmpty() && isDenied(consumer.assignment(), failures)) {
+                return fail(String.valueOf(unread.orElseThrow().getMessage()));
+            }
             if (messages.isEmpty() && idle != null) {
                 if (unread.isPresent()) {
                     return fail("some queues were not read: " + unread.get().getMessage());
@@ -167,6 +175,15 @@ public final class ConsumeCommand extends MessagingCommand {
             remaining -= messages.size();
         }
         return corrupt ? FAILED : DONE;
+    }
+
+    /** Whether the brokers deny the reads of all queues, so that only an operator's change would end the wait. */
+    private static boolean isDenied(List<MessageQueue> queues, Map<MessageQueue, PharosException> failures) {
+        return !queues.isEmpty()
+                && queues.stream()
+                        .allMatch(queue -> failures.get(queue) instanceof BrokerException refusal
+                                && refusal.code() == ResponseCode.NO_PERMISSION
+                                && !String.valueOf(refusal.getMessage()).contains(PAUSED));
     }
 
     private static Optional<PharosException> tryCommit(PollConsumer consumer) {
