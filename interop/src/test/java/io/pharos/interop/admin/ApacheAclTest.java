@@ -95,6 +95,34 @@ class ApacheAclTest {
     }
 
     @Test
+    void doctorComparesAccountsOfFilesOnlyWhereBrokersListThem() throws Exception {
+        names = lab.nameServer(NameServer.Kind.PHAROS);
+        String admin = "accounts:\n  - {accessKey: operator, secretKey: admin-secret, admin: true}\n";
+        withAccounts("old", Broker.Kind.OLD_STOCK, admin);
+        withAccounts("fresh", Broker.Kind.PHAROS, admin);
+        assertThat(pharos("doctor", "operator")).doesNotContain("users differ", "code 16");
+
+        withAccounts("other", Broker.Kind.PHAROS, admin + "  - {accessKey: billing, secretKey: billing-secret}\n");
+        assertThat(pharos("doctor", "operator"))
+                .contains("billing (only on other)", "the same ACL 1.0 files")
+                .doesNotContain("copy-metadata FROM TO");
+    }
+
+    private void withAccounts(String name, Broker.Kind kind, String accounts) throws Exception {
+        Path conf = Files.createDirectories(directory.resolve(name));
+        Path file = Files.writeString(conf.resolve("plain_acl.yml"), accounts);
+        BrokerSpec spec = BrokerSpec.master(name, names.address()).as(kind).with("aclEnable", "true");
+        Broker broker = lab.broker(kind == Broker.Kind.PHAROS ? spec.with("aclFile", file.toString()) : spec);
+        if (kind != Broker.Kind.PHAROS) {
+            // Apache RocketMQ reads the file only from its home directory, which the start creates.
+            broker.child().kill();
+            Files.copy(file, broker.child().directory().resolve("conf/plain_acl.yml"));
+            broker.restart();
+        }
+        broker.awaitRegistered(names);
+    }
+
+    @Test
     void apacheProxyChecksTheUsersOfPharos() throws Exception {
         names = lab.nameServer(NameServer.Kind.PHAROS);
         Broker broker = lab.broker(secured("a", names).as(Broker.Kind.PHAROS));
@@ -125,9 +153,13 @@ class ApacheAclTest {
     }
 
     private String pharos(String line) throws Exception {
+        return pharos(line, "admin");
+    }
+
+    private String pharos(String line, String user) throws Exception {
         Path admin = Files.writeString(
                 directory.resolve("admin.json"),
-                "{\"credentials\": [{\"accessKey\": \"admin\", \"secretKey\": \"admin-secret\"}]}");
+                "{\"credentials\": [{\"accessKey\": \"" + user + "\", \"secretKey\": \"admin-secret\"}]}");
         Files.setPosixFilePermissions(admin, PosixFilePermissions.fromString("rw-------"));
         ChildJvm command =
                 lab.pharos((line + " -n " + names.address() + " --timeout=30s --credentials " + admin).split(" ", -1));

@@ -13,6 +13,7 @@ import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.route.KvTable;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,16 +64,22 @@ final class AccessChecks {
         }
         findings.addAll(modes(modes));
         findings.addAll(openNameServers(client));
-        Partial<Map<BrokerClient, List<UserDetails>>> users =
-                client.gather(brokers, broker -> BrokerUsers.of(broker).list());
-        users.value().keySet().stream()
+        Partial<Map<BrokerClient, Optional<List<UserDetails>>>> listed = client.gather(brokers, AccessChecks::usersOf);
+        Map<BrokerClient, List<UserDetails>> users = new LinkedHashMap<>();
+        listed.value().forEach((broker, known) -> known.ifPresent(list -> users.put(broker, list)));
+        users.keySet().stream()
                 .collect(Collectors.groupingBy(broker -> broker.ref().cluster(), TreeMap::new, Collectors.toList()))
                 .values()
                 .forEach(cluster -> cluster.stream()
                         .skip(1)
-                        .forEach(other ->
-                                compare(cluster.get(0), other, users.value()).ifPresent(findings::add)));
-        return new Partial<>(findings, users.failures());
+                        .forEach(other -> compare(cluster.get(0), other, users).ifPresent(findings::add)));
+        return new Partial<>(findings, listed.failures());
+    }
+
+    /** Empty if they are unknown, because Apache RocketMQ lists no account of its ACL 1.0 files as a user. */
+    private static Optional<List<UserDetails>> usersOf(BrokerClient broker) {
+        List<UserDetails> users = BrokerUsers.of(broker).list();
+        return users.isEmpty() && new AccessSettings(broker.config()).hasAcl1() ? Optional.empty() : Optional.of(users);
     }
 
     /** Compares the master with each slave. Apache RocketMQ has no mode, and another mode has a finding of its own. */
@@ -158,6 +165,8 @@ final class AccessChecks {
                     return Stream.ofNullable(difference).map(what -> name + " (" + what + ")");
                 })
                 .toList();
+        boolean inFiles = Stream.concat(expected.values().stream(), actual.values().stream())
+                .noneMatch(BrokerUsers::isUser);
         return differences.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -165,7 +174,9 @@ final class AccessChecks {
                                 other.name(),
                                 "its users differ from those of " + first.name() + ": "
                                         + Examples.of(differences, MAX_EXAMPLES),
-                                "copy missing users with 'pharos broker copy-metadata FROM TO'; for the others, repeat the last 'pharos user' or 'pharos acl' command"));
+                                inFiles
+                                        ? "give all brokers aclEnable=true and the same ACL 1.0 files; no command copies their accounts"
+                                        : "copy missing users with 'pharos broker copy-metadata FROM TO'; for the others, repeat the last 'pharos user' or 'pharos acl' command"));
     }
 
     private static Map<String, UserDetails> byName(List<UserDetails> users) {
