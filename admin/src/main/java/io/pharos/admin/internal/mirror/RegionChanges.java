@@ -146,7 +146,8 @@ public final class RegionChanges {
             }
             if (client.clock().monotonicNanos() - start > timeout.toNanos()) {
                 throw AdminException.rejected("region " + region + " does not serve " + mirror.name() + " yet: "
-                        + problem + ". The change goes on by itself; see 'pharos mirror status'");
+                        + problem + ". See 'pharos mirror status'. The servers finish a change that has begun;"
+                        + " if the old region is still active and not moving, run this command again");
             }
             Thread.sleep(POLL.toMillis());
         }
