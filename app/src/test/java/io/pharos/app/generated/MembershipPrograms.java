@@ -66,6 +66,17 @@ final class MembershipPrograms {
                     new RemoveBroker("b", false),
                     new SendSingly(QUEUE, 1),
                     new AddBroker("b")),
+            "a running consumer reads the store that replaces a lost one whole",
+            program(
+                    PUSH,
+                    new AddBroker("b"),
+                    new SendSingly(new QueueRef(TOPIC, "b", 1), 2),
+                    new Pull(GROUP, 1, new QueueRef(TOPIC, "b", 1), 32, true),
+                    new StopBroker("b"),
+                    new RemoveBroker("b", false),
+                    new AddBroker("b"),
+                    new SendSingly(new QueueRef(TOPIC, "b", 1), 3),
+                    new Pull(GROUP, 1, new QueueRef(TOPIC, "b", 1), 32, true)),
             "a broker group can be added after a pop has claimed a retry",
             program(
                     PUSH,

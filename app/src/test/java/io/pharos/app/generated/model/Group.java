@@ -296,6 +296,8 @@ public final class Group {
     void brokerRemoved(String broker) {
         positions.keySet().removeIf(queue -> queue.ref().broker().equals(broker));
         receipts.removeIf(lease -> lease.position().queue().ref().broker().equals(broker));
+        received.removeIf(message -> message.delivery().queue().broker().equals(broker));
+        members.values().forEach(member -> member.brokerRemoved(broker));
         retries.brokerRemoved(broker);
     }
 

@@ -83,6 +83,14 @@ public final class Member {
         cursors.computeIfPresent(queue, (same, cursor) -> cursor.next() > end ? new Cursor(end, true) : cursor);
     }
 
+    /** The consumer keeps its offsets, although a later group of that name has other messages. */
+    void brokerRemoved(String broker) {
+        cursors.keySet().stream()
+                .filter(queue -> queue.broker().equals(broker))
+                .toList()
+                .forEach(queue -> lost(queue, 0));
+    }
+
     /** Running consumers follow a reset. */
     void reset(QueueRef queue, long offset) {
         cursors.computeIfPresent(queue, (same, cursor) -> new Cursor(offset, false));

@@ -134,7 +134,7 @@ public final class Model {
         groups().forEach(group -> group.extended(topic, broker, now()));
     }
 
-    /** A broker group has left with all that it has stored. No pull consumer may run. */
+    /** A broker group has left with all that it has stored. */
     public void removeBroker(String broker) {
         topics().forEach(topic -> topic.removeFrom(broker));
         groups().forEach(group -> group.brokerRemoved(broker));

@@ -67,7 +67,6 @@ public final class MembershipSteps {
                 new StartBroker(broker).run(world);
                 return;
             }
-            world.model.groups().forEach(world::stopMembers);
             world.cluster.discard(broker);
             world.model.removeBroker(broker);
             World.TOPICS.forEach(topic -> new ViewSteps.DescribeTopic(topic).run(world));
