@@ -29,12 +29,13 @@ final class PendingMessages {
         delayed(snapshot).ifPresent(blockers::add);
         timers.find(snapshot).ifPresent(blockers::add);
         transactions(snapshot).ifPresent(blockers::add);
-        if (snapshot.queues().keySet().stream()
-                .anyMatch(
-                        topic -> topic.startsWith(BrokerSnapshot.REVIVE_PREFIX) && hasPopCheckpoint(snapshot, topic))) {
-            blockers.add(Blocker.of(Kind.POP, "pop consumers", 0, "popped messages may still be redelivered"));
-        }
+        // Pharos never processes the pop checkpoints in a store from Apache RocketMQ. Its offsets cover pop messages.
         if (!snapshot.runtime().supportsDrain()) {
+            if (snapshot.queues().keySet().stream()
+                    .anyMatch(topic ->
+                            topic.startsWith(BrokerSnapshot.REVIVE_PREFIX) && hasPopCheckpoint(snapshot, topic))) {
+                blockers.add(Blocker.of(Kind.POP, "pop consumers", 0, "popped messages may still be redelivered"));
+            }
             ApacheFeatures.opaque(snapshot.config())
                     .forEach(key -> blockers.add(
                             Blocker.unchecked(key, "the broker does not report the messages that this feature holds")));
