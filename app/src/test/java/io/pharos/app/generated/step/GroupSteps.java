@@ -70,6 +70,7 @@ public final class GroupSteps {
         @Override
         public void run(World world) {
             world.stopMembers(world.model.group(group));
+            world.stopPopConsumers();
             World.succeed(NameCleanup.ofGroup(world.admin(), null, group)
                     .after(new GroupAdmin(world.admin()).delete(null, group)));
             world.model.deleteGroup(group);

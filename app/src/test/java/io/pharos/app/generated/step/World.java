@@ -190,6 +190,12 @@ public final class World implements AutoCloseable {
         List.copyOf(group.members().keySet()).forEach(number -> stop(group, number));
     }
 
+    /** The pop consumers of all groups share their connections, which open again when they are used. */
+    void stopPopConsumers() {
+        wire("").disconnect();
+        clients.close();
+    }
+
     /** After a master has changed, the clients connect to it and send their heartbeats. */
     void reconnect() {
         wires.values().forEach(Wire::disconnect);
