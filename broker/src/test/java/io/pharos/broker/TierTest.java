@@ -273,6 +273,31 @@ class TierTest {
         assertThat(FileOps.system().list(rig.bucket.resolve("packs"))).isNotEmpty();
     }
 
+    @Test
+    void delayedMessageOfATopicThatWasDeletedBeforeTheTierStaysDeleted() throws Exception {
+        rig = new TierRig(folder, false);
+        Broker local = rig.start(0, "tieredStoreUrl", "", "tieredLocalBytes", "0");
+        String delay = "DELAY\00117\002";
+        rig.group.rig.send(local, "other", "before", delay);
+        rig.send(local, "deleted", "DELAY=17");
+        rig.group.rig.send(local, "other", "after", delay);
+        rig.send(local, "also deleted", "DELAY=17");
+        rig.ok(local, new DeleteTopicInBroker("T"));
+        rig.send(local, "recreated");
+        local.close();
+        Broker uploading = rig.start(0);
+        rig.evict(uploading);
+        uploading.close();
+
+        Broker broker = rig.start(0);
+        rig.send(broker, "delayed again", "DELAY=17");
+        rig.group.setClockAhead(Duration.ofHours(2));
+
+        await().until(() -> rig.group.bodies(broker).contains("delayed again"));
+        assertThat(rig.group.bodies(broker)).containsExactly("recreated", "delayed again");
+        assertThat(bodies(rig.ask(broker, BrokerRig.pull("other", 0, 0)))).containsExactly("before", "after");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void restoreRebuildsMessagesOffsetsTimersAndTransactions(boolean controlled) throws Exception {

@@ -1,6 +1,7 @@
 package io.pharos.broker.tier.internal;
 
 import io.pharos.broker.state.internal.StateTopic;
+import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.store.MessageStore;
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.replica.ReplicaLog;
@@ -188,10 +189,16 @@ final class Uploader {
                     local.start());
         }
         Window window = new Window(local, store.localTier(), Math.max(previous, local.start()));
+        MessageLookup lookup = new MessageLookup(store);
         window.extend(Math.min(limit, window.from() + (windowBytes() >> halvings)), record -> {
             String topic = record.topic();
             long offset = record.physicalOffset();
-            return !StateTopic.holds(record) && offset >= store.begun(topic) && offset >= catalog.deletedAt(topic);
+            // The catalog lacks the deletions from before the tier, so a deleted topic's waiting messages must stay out
+            // too.
+            return !StateTopic.holds(record)
+                    && offset >= store.begun(topic)
+                    && offset >= catalog.deletedAt(topic)
+                    && !lookup.isDeleted(record);
         });
         long attempt = ThreadLocalRandom.current().nextLong();
         Map<String, Path> files = new LinkedHashMap<>();
