@@ -88,6 +88,9 @@ class MigratedUsersTest {
                     .containsPattern("disabled +normal +no +" + (authorizes ? 1 : 0) + " ");
 
             if (authorizes) {
+                Path revoked = directory.resolve("revoked.json");
+                group.run("pharos user create revoked --super --save " + revoked + as("admin", "next-secret"))
+                        .succeeded();
                 goBack(group, pharos);
                 assertThat(tools.run(
                                         group.nameServer.address(),
@@ -98,6 +101,13 @@ class MigratedUsersTest {
                                         group.apache.address())
                                 .out())
                         .contains("Topic:other");
+
+                group.lab.broker(group.slave(Broker.Kind.PHAROS, 2)).awaitRegistered(group.nameServer);
+                group.run(migrate + " --force").succeeded();
+                assertThat(group.run("pharos user list --credentials " + revoked)
+                                .failed())
+                        .as("the log still has the records of the first migration's users")
+                        .contains("revoked");
             }
         }
     }

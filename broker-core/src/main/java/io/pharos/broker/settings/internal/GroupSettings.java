@@ -182,6 +182,11 @@ public final class GroupSettings implements StateComponent, MasterService {
     }
 
     @Override
+    public boolean endsWithHandBack() {
+        return true;
+    }
+
+    @Override
     public int featureLevel() {
         return FEATURE_LEVEL;
     }

@@ -34,7 +34,11 @@ final class Components {
     /** Called when the state may differ from that of the other replicas. */
     volatile Runnable onStale = () -> {};
 
-    volatile Runnable onLevelChanged = () -> {};
+    /** Called when a restart should not have to replay the latest records. */
+    volatile Runnable onSnapshotDue = () -> {};
+
+    /** The log before this offset is a copy of an Apache RocketMQ master's. */
+    volatile long apacheLogEnd;
 
     final GroupLevel level = new GroupLevel(this::levelChanged);
 
@@ -55,7 +59,7 @@ final class Components {
             slot.component.groupLevelChanged(next);
             slot.dirty = true;
         }
-        onLevelChanged.run();
+        onSnapshotDue.run();
     }
 
     private boolean isKnown(String name) {
@@ -123,7 +127,11 @@ final class Components {
                 }
                 if (offset >= slot.from) {
                     slot.dirty = true;
-                    slot.component.apply(state.change(), offset);
+                    if (offset < apacheLogEnd && slot.component.endsWithHandBack()) {
+                        onSnapshotDue.run();
+                    } else {
+                        slot.component.apply(state.change(), offset);
+                    }
                 } else if (isNew) {
                     slot.component.deletedTopics(state.change()).forEach(topic -> topicDeleted(topic, offset));
                 }

@@ -28,6 +28,14 @@ public interface StateComponent {
         return Build.BASE_LEVEL;
     }
 
+    /**
+     * Whether its state ends when the store is handed back to Apache RocketMQ, which has its own. A slave of that master
+     * ignores its records, which are still in the log.
+     */
+    default boolean endsWithHandBack() {
+        return false;
+    }
+
     /** The group's confirmed feature level has changed. At startup, it is the lowest one until this is called. */
     default void groupLevelChanged(int level) {}
 

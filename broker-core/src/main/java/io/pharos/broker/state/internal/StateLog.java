@@ -64,7 +64,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
         log = store.log();
         snapshots = new Snapshots(
                 components, log, directory, files, clock, this::catchUp, offset -> applied = Math.min(applied, offset));
-        components.onLevelChanged = snapshots::writeSoon;
+        components.onSnapshotDue = snapshots::writeSoon;
         log.pin(snapshots::replayFrom);
     }
 
@@ -114,11 +114,17 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** The broker is about to append as a master. The log must be fenced. */
     public void lead() throws IOException {
+        setMasterIsApache(false);
         readAllTo = log.end();
         if (isAheadOf(log.end())) {
             components.onStale.run();
         }
         rewind();
+    }
+
+    /** Sets where the next records come from; see {@link StateComponent#endsWithHandBack}. */
+    public void setMasterIsApache(boolean isApache) {
+        components.apacheLogEnd = isApache ? Long.MAX_VALUE : Math.min(components.apacheLogEnd, log.end());
     }
 
     /** The broker is a slave from now on. The log must be fenced. */

@@ -92,6 +92,11 @@ final class UserTable implements EncodedComponent {
     }
 
     @Override
+    public boolean endsWithHandBack() {
+        return true;
+    }
+
+    @Override
     public int featureLevel() {
         return FEATURE_LEVEL;
     }

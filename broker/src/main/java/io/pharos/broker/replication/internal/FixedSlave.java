@@ -135,6 +135,7 @@ public final class FixedSlave {
             followPharos(address);
             return;
         }
+        state.setMasterIsApache(true);
         apache = candidate;
         if (!stopped.isDone()) {
             candidate.follow(haAddress(address), Duration.ofMillis(config.get(ReplicationKeys.HA_TIMEOUT)));
@@ -198,6 +199,7 @@ public final class FixedSlave {
     }
 
     private void followPharos(String address) throws IOException {
+        state.setMasterIsApache(false);
         CompletableFuture<Exception> end = new CompletableFuture<>();
         session = end;
         Follower next = new Follower(context, address, state, null, end::complete);

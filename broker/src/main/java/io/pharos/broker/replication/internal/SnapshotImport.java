@@ -68,6 +68,11 @@ public final class SnapshotImport implements SlaveState {
         FileOps.system().syncFolder(staleMarker.resolveSibling("."));
     }
 
+    @Override
+    public void setMasterIsApache(boolean isApache) {
+        state.setMasterIsApache(isApache);
+    }
+
     /** This broker's state is the group's from now on. */
     public void markCurrent() throws IOException {
         delete(staleMarker);
