@@ -1,13 +1,18 @@
 package io.pharos.app.generated.model;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A running consumer that pulls. It keeps its own place in each queue, which is ahead of its group's until it commits. */
 public final class Member {
     private final Group group;
     private final Map<QueueRef, Cursor> cursors = new HashMap<>();
+
+    /** Where a polling consumer was moved back. It may still commit its old offset, so each connection is checked. */
+    private final Set<QueueRef> movedBack = new HashSet<>();
 
     /**
      * The next message for this consumer.
@@ -36,12 +41,21 @@ public final class Member {
 
     public void release(QueueRef queue) {
         cursors.remove(queue);
+        movedBack.remove(queue);
+    }
+
+    /** The consumer has a new connection. */
+    public void reconnected() {
+        movedBack.forEach(queue -> cursors.computeIfPresent(queue, (same, cursor) -> new Cursor(cursor.next(), true)));
     }
 
     /** Checks a pull that the broker has served at an offset. */
     public void pulled(Queue queue, long from, List<Delivery> deliveries, int max) {
         if (isDoubted(queue.ref())) {
             checkNoSkip(Rule.PULL, queue, from);
+            if (group.application().polling()) {
+                movedBack.add(queue.ref());
+            }
         } else {
             Rule.PULL.expect(
                     "the offset of the pull",

@@ -206,6 +206,7 @@ public final class World implements AutoCloseable {
         cluster.settle();
         for (Group group : model.groups()) {
             for (Member member : group.members().values()) {
+                member.reconnected();
                 cluster.running().forEach(broker -> client(member).heartbeat(broker, TOPICS));
             }
         }
