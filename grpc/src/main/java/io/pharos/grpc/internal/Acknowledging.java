@@ -17,6 +17,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** AckMessage, ChangeInvisibleDuration and ForwardMessageToDeadLetterQueue. Thread-safe. */
 final class Acknowledging {
@@ -81,7 +82,7 @@ final class Acknowledging {
                 .handle((reply, failure) -> AckMessageResultEntry.newBuilder()
                         .setMessageId(entry.getMessageId())
                         .setReceiptHandle(entry.getReceiptHandle())
-                        .setStatus(statuses.of(failure))
+                        .setStatus(statusOf(failure, caller))
                         .build());
     }
 
@@ -95,7 +96,7 @@ final class Acknowledging {
         return call(caller, receipt, new ChangeInvisibleTime(receipt.ack(), millis, request.getSuspend()))
                 // The Java client adopts the handle of the response before it looks at the status.
                 .handle((reply, failure) -> ChangeInvisibleDurationResponse.newBuilder()
-                        .setStatus(statuses.of(failure))
+                        .setStatus(statusOf(failure, caller))
                         .setReceiptHandle(request.getReceiptHandle())
                         .build());
     }
@@ -117,6 +118,17 @@ final class Acknowledging {
                 .handle((acknowledged, failure) -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
                         .setStatus(Statuses.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
                         .build());
+    }
+
+    /** A push consumer's application never sees the status, and its SDK has nothing to do about a delivery that has ended. */
+    private Status statusOf(@Nullable Throwable failure, Caller caller) {
+        if (Statuses.isRefusal(failure, PopCodes.NO_MESSAGE) && caller.sdk().has(Sdk.Bug.LEAKS_REFUSED_MESSAGES)) {
+            ClientSession session = sessions.find(caller);
+            if (session != null && session.isPushConsumer()) {
+                return NOT_HELD;
+            }
+        }
+        return statuses.of(failure);
     }
 
     /** Parses a handle, and ends its automatic renewal. */

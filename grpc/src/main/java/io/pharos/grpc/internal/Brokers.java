@@ -1,6 +1,5 @@
 package io.pharos.grpc.internal;
 
-import apache.rocketmq.v2.Code;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
@@ -12,13 +11,10 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.BrokerData;
-import io.pharos.protocol.route.Permission;
-import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -81,20 +77,13 @@ final class Brokers {
                         checked(new Reply(response.code(), response.remark(), response.ext(), response.body())));
     }
 
-    /** The names of the broker groups that have a master for a topic, sorted. This one alone if that is not known. */
-    CompletableFuture<List<String>> serving(String topic) {
-        return (core.topic(topic) == null ? core.cluster().cachedRoute(topic) : recentRoutes.of(topic))
-                .thenApply(route -> {
-                    List<String> names = route.stream()
-                            .flatMap(known -> known.queues().stream()
-                                    .filter(queues -> (queues.permission() & Permission.READ) != 0)
-                                    .map(QueueData::brokerName)
-                                    .filter(name -> name.equals(ownName)
-                                            || masterOf(known, name).isPresent()))
-                            .sorted()
-                            .toList();
-                    return names.isEmpty() ? List.of(ownName) : names;
-                });
+    /** A route that is about a second old, and that waits only briefly for a name server. */
+    CompletableFuture<Optional<TopicRoute>> recentRoute(String topic) {
+        return recentRoutes
+                .of(topic)
+                .thenCompose(route -> route.isEmpty() && core.topic(topic) == null
+                        ? core.cluster().cachedRoute(topic)
+                        : CompletableFuture.completedFuture(route));
     }
 
     /** Serves a request in this broker. */
@@ -117,8 +106,8 @@ final class Brokers {
     private static String masterOf(Optional<TopicRoute> route, String brokerName, String topic) {
         return route.flatMap(known -> masterOf(known, brokerName))
                 .orElseThrow(
-                        () -> new ApiException(
-                                Code.INTERNAL_SERVER_ERROR,
+                        () -> new RequestFailed(
+                                ResponseCode.SERVICE_NOT_AVAILABLE,
                                 "the route of topic[" + Quoted.bounded(topic) + "] has no master of broker["
                                         + Quoted.bounded(brokerName)
                                         + "]; try again when that broker is back, or run 'pharos broker remove' if it is gone for good"));

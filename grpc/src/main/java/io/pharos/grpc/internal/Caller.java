@@ -23,10 +23,14 @@ final class Caller implements VerifiedConnection {
     private static final Metadata.Key<String> CLIENT_ID = header("x-mq-client-id");
     private static final Metadata.Key<String> DATE = header("x-mq-date-time");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
+    private static final Metadata.Key<String> LANGUAGE = header("x-mq-language");
+    private static final Metadata.Key<String> VERSION = header("x-mq-client-version");
     private static final int MAX_CLIENT_ID_CHARS = 255;
 
     private final PeerConnection connection;
     private final String clientId;
+    private final @Nullable String language;
+    private final @Nullable String version;
     private final @Nullable String accessKey;
     private final @Nullable Credential credential;
     private final CompletableFuture<Void> aborted = new CompletableFuture<>();
@@ -35,6 +39,8 @@ final class Caller implements VerifiedConnection {
     Caller(PeerConnection connection, Metadata headers, BrokerCore core) {
         this.connection = connection;
         clientId = Objects.requireNonNullElse(headers.get(CLIENT_ID), "");
+        language = headers.get(LANGUAGE);
+        version = headers.get(VERSION);
         Authorization signed = Authorization.parse(headers.get(AUTHORIZATION));
         if (signed == null) {
             accessKey = null;
@@ -52,6 +58,8 @@ final class Caller implements VerifiedConnection {
     private Caller(Caller call) {
         connection = call.connection;
         clientId = call.clientId;
+        language = call.language;
+        version = call.version;
         accessKey = call.accessKey;
         credential = call.credential;
     }
@@ -95,6 +103,10 @@ final class Caller implements VerifiedConnection {
 
     String clientId() {
         return clientId;
+    }
+
+    Sdk sdk() {
+        return Sdk.ofHeaders(language, version);
     }
 
     /** Identifies its session. A client that names the id of another user's client gets a session of its own. */

@@ -1,5 +1,6 @@
 package io.pharos.grpc.internal;
 
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.Resource;
@@ -18,7 +19,6 @@ import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
@@ -62,18 +62,19 @@ final class ClientSession implements VerifiedConnection {
     /** A client has a stream for each address by which it knows this broker. */
     private static final int MAX_STREAMS = 4;
 
-    /** The Node.js SDK breaks its stream when a larger command arrives. */
-    private static final int MAX_NODE_COMMAND_BYTES = 4 << 20;
+    private static final int LARGE_COMMAND_BYTES = 4 << 20;
 
     private final BrokerCore core;
     private final Brokers brokers;
     private final long id;
     private final Renewals renewals;
+    private final ConsumedTopics topics = new ConsumedTopics();
     private final Map<String, CompletableFuture<TelemetryCommand>> pending = new ConcurrentHashMap<>();
     private final SortedSet<String> producerGroups = new TreeSet<>();
     private final Set<String> halfMessageTopics = new HashSet<>();
     private SortedMap<String, Membership> memberships = new TreeMap<>();
-    private volatile Language language = Language.OTHER;
+    private volatile Sdk sdk;
+    private volatile boolean pushConsumer;
     private volatile long requestTimeoutMillis;
     private volatile Caller caller;
 
@@ -97,6 +98,7 @@ final class ClientSession implements VerifiedConnection {
         this.brokers = brokers;
         id = core.portGuard().newConnectionId();
         caller = first.detached();
+        sdk = first.sdk();
         heardNanos = core.clock().monotonicNanos();
         renewals = new Renewals(allRenewals, core.clock(), this::extend);
     }
@@ -107,6 +109,19 @@ final class ClientSession implements VerifiedConnection {
 
     Renewals renewals() {
         return renewals;
+    }
+
+    ConsumedTopics topics() {
+        return topics;
+    }
+
+    /** Settings, heartbeats and receives all tell the client's type, and any of them may come first. */
+    void identify(ClientType type) {
+        pushConsumer = type == ClientType.PUSH_CONSUMER || type == ClientType.LITE_PUSH_CONSUMER;
+    }
+
+    boolean isPushConsumer() {
+        return pushConsumer;
     }
 
     void heard(Caller by) {
@@ -135,8 +150,12 @@ final class ClientSession implements VerifiedConnection {
     CompletableFuture<?> apply(Settings settings) {
         synchronized (this) {
             requestTimeoutMillis = Resources.millis(settings.getRequestTimeout());
-            language = ClientSettings.languageOf(settings);
+            sdk = Sdk.of(settings.getUserAgent());
+            identify(settings.getClientType());
             memberships = ClientSettings.memberships(settings, core.clock().wallMillis());
+            memberships
+                    .values()
+                    .forEach(group -> topics.subscribed(group.subscriptions().values()));
             settings.getPublishing().getTopicsList().forEach(topic -> addProducerGroup(topic.getName()));
         }
         return heartbeat();
@@ -215,13 +234,12 @@ final class ClientSession implements VerifiedConnection {
     /** Registers the client with the broker, or renews that. */
     CompletableFuture<?> heartbeat() {
         HeartBeatBody body;
-        Language spoken;
+
         synchronized (this) {
             body = new HeartBeatBody(
                     caller.clientId(), streams.isEmpty() ? new TreeSet<>() : producerGroups, memberships, 0, false);
-            spoken = language;
         }
-        return brokers.local(this, HeartBeat.of(body), spoken);
+        return brokers.local(this, HeartBeat.of(body), sdk.remotingLanguage());
     }
 
     boolean hasLeft(long nowNanos) {
@@ -304,7 +322,7 @@ final class ClientSession implements VerifiedConnection {
 
     private boolean send(TelemetryCommand.Builder command) {
         TelemetryCommand built = command.setStatus(Statuses.OK).build();
-        return (language != Language.NODE_JS || built.getSerializedSize() <= MAX_NODE_COMMAND_BYTES)
+        return (!sdk.has(Sdk.Bug.BREAKS_ON_LARGE_COMMANDS) || built.getSerializedSize() <= LARGE_COMMAND_BYTES)
                 && streams.stream().anyMatch(outlet -> outlet.send(built));
     }
 

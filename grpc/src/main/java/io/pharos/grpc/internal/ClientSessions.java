@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** The gRPC clients of a broker, by client id. Thread-safe. */
 final class ClientSessions {
@@ -105,7 +106,9 @@ final class ClientSessions {
 
     /** A consumer may hold no more messages than remain for all others. */
     Renewals renewalsOf(Caller caller) {
-        Renewals own = of(caller).renewals();
+        ClientSession session = of(caller);
+        session.identify(ClientType.PUSH_CONSUMER);
+        Renewals own = session.renewals();
         if (own.size() >= maxRenewals - renewals.get()) {
             throw new ApiException(
                     Code.TOO_MANY_REQUESTS,
@@ -121,6 +124,12 @@ final class ClientSessions {
         } catch (RequestFailed full) {
             throw new ApiException(Code.TOO_MANY_REQUESTS, full.remark());
         }
+    }
+
+    /** Null if the caller has no session. */
+    @Nullable
+    ClientSession find(Caller caller) {
+        return sessions.get(caller.sessionKey());
     }
 
     void stopRenewing(Caller caller, String handle) {
@@ -141,7 +150,9 @@ final class ClientSessions {
         if (request.getClientType() != ClientType.PRODUCER
                 && !request.getGroup().getName().isEmpty()) {
             String group = Resources.group(request.getGroup());
-            of(caller).joinGroup(group);
+            ClientSession consumer = of(caller);
+            consumer.identify(request.getClientType());
+            consumer.joinGroup(group);
         }
         ClientSession session = sessions.get(caller.sessionKey());
         CompletableFuture<?> registered = CompletableFuture.completedFuture(null);

@@ -2,12 +2,8 @@ package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
-import apache.rocketmq.v2.CustomizedBackoff;
-import apache.rocketmq.v2.ExponentialBackoff;
 import apache.rocketmq.v2.FilterType;
-import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.Metric;
-import apache.rocketmq.v2.RetryPolicy;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.SubscriptionEntry;
 import io.pharos.broker.config.BrokerKeys;
@@ -18,28 +14,15 @@ import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.internal.lite.LiteTopics;
-import io.pharos.protocol.json.Json;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 
 /** Completes the settings that a client sends, and translates them into a heartbeat. */
 final class ClientSettings {
     private static final int SEND_ATTEMPTS = 3;
     private static final long LONG_POLL_MILLIS = 20_000;
-
-    /** Apache RocketMQ's default retry intervals. */
-    private static final List<Long> RETRY_MILLIS = LongStream.of(
-                    1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200)
-            .mapToObj(seconds -> seconds * 1_000)
-            .toList();
 
     private ClientSettings() {}
 
@@ -54,8 +37,8 @@ final class ClientSettings {
                         .setMaxBodySize(core.config().whole(BrokerKeys.MAX_MESSAGE_SIZE))
                         .setValidateMessageType(true);
                 int attempts = sent.getBackoffPolicy().getMaxAttempts();
-                settings.setBackoffPolicy(
-                        exponential(10, 1_000, 2).setMaxAttempts(attempts > 0 ? attempts : SEND_ATTEMPTS));
+                settings.setBackoffPolicy(RetryPolicies.exponential(10, 1_000, 2)
+                        .setMaxAttempts(attempts > 0 ? attempts : SEND_ATTEMPTS));
             }
             case PUSH_CONSUMER, SIMPLE_CONSUMER, LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER -> {
                 String name = Resources.group(sent.getSubscription().getGroup());
@@ -66,7 +49,7 @@ final class ClientSettings {
                         .setReceiveBatchSize(PopMessage.MAX_MESSAGES)
                         .setLongPollingTimeout(Resources.duration(LONG_POLL_MILLIS));
                 completeLite(settings, group);
-                settings.setBackoffPolicy(retryPolicy(group, sent.getUserAgent().getLanguage())
+                settings.setBackoffPolicy(RetryPolicies.of(group, Sdk.of(sent.getUserAgent()))
                         .setMaxAttempts((int) Math.min(Integer.MAX_VALUE, Math.max(0, group.retryMaxTimes()) + 1L)));
             }
             default ->
@@ -124,53 +107,6 @@ final class ClientSettings {
         return part.build();
     }
 
-    /** Source of the JSON form: Apache RocketMQ's {@code GroupRetryPolicy}. */
-    private static RetryPolicy.Builder retryPolicy(GroupConfig group, Language language) {
-        String what = "groupRetryPolicy";
-        Map<String, String> values = new HashMap<>();
-        List<Long> intervals = new ArrayList<>();
-        Json.Member policyMember = (name, value) -> {
-            if (name.equals("next")) {
-                Json.list(what, value, element -> intervals.add(Json.number(what, element)));
-            } else {
-                values.put(name, Json.text(value));
-            }
-        };
-        Json.read(what, StandardCharsets.UTF_8.encode(group.others().getOrDefault(what, "{}")), json -> {
-            Json.object(what, json, (name, value) -> {
-                if (name.endsWith("RetryPolicy")) {
-                    Json.object(what, value, policyMember);
-                } else {
-                    values.put(name, Json.text(value));
-                }
-            });
-            return values;
-        });
-        if ("EXPONENTIAL".equals(values.get("type"))) {
-            return exponential(
-                    Json.parse(what, values.getOrDefault("initial", "5000")),
-                    Json.parse(what, values.getOrDefault("max", "7200000")),
-                    Json.parse(what, values.getOrDefault("multiplier", "2")));
-        }
-        List<Long> listed = intervals.isEmpty() ? RETRY_MILLIS : intervals;
-        if (language == Language.NODE_JS) {
-            // That client ignores a policy with listed intervals, and would dead-letter a FIFO message at its first
-            // failure.
-            return exponential(listed.get(0), Collections.max(listed), 2);
-        }
-        CustomizedBackoff.Builder backoff = CustomizedBackoff.newBuilder();
-        listed.forEach(millis -> backoff.addNext(Resources.duration(millis)));
-        return RetryPolicy.newBuilder().setCustomizedBackoff(backoff);
-    }
-
-    private static RetryPolicy.Builder exponential(long initialMillis, long maxMillis, long multiplier) {
-        return RetryPolicy.newBuilder()
-                .setExponentialBackoff(ExponentialBackoff.newBuilder()
-                        .setInitial(Resources.duration(initialMillis))
-                        .setMax(Resources.duration(maxMillis))
-                        .setMultiplier((float) multiplier));
-    }
-
     /** The consumer group of a client, by name; empty for a producer. */
     static SortedMap<String, Membership> memberships(Settings settings, long version) {
         if (settings.getClientType() == ClientType.PRODUCER) {
@@ -193,16 +129,5 @@ final class ClientSettings {
         return new TreeMap<>(Map.of(
                 group,
                 new Membership(group, "CONSUME_POP", "CLUSTERING", "CONSUME_FROM_LAST_OFFSET", false, subscriptions)));
-    }
-
-    static io.pharos.protocol.frame.Language languageOf(Settings settings) {
-        String name = switch (settings.getUserAgent().getLanguage()) {
-            case JAVA, CPP, RUST, PYTHON, PHP, NODE_JS, RUBY ->
-                settings.getUserAgent().getLanguage().name();
-            case DOT_NET -> "DOTNET";
-            case GOLANG -> "GO";
-            default -> "OTHER";
-        };
-        return io.pharos.protocol.frame.Language.valueOf(name);
     }
 }

@@ -46,6 +46,7 @@ final class GrpcServer {
     private final EventLoopGroup loops;
     private final WorkerPool inflating = new WorkerPool("grpc-inflate", 1, INFLATE_QUEUE);
     private final ClientSessions sessions;
+    private final MessagingApi api;
     private final Server server;
 
     /** A listening socket that is bound already. */
@@ -84,6 +85,7 @@ final class GrpcServer {
         int maxRequestBytes = config.whole(ServerKeys.FRAME_LIMIT);
         Brokers brokers = new Brokers(core);
         sessions = new ClientSessions(core, brokers, memory.heapBytes());
+        api = new MessagingApi(core, brokers, sessions, inflating, memory.heapBytes());
         Duration idle = Duration.ofSeconds(config.get(ServerKeys.IDLE_SECONDS));
         server = NettyServerBuilder.forAddress(socket.getLocalAddress())
                 .channelFactory(() -> new BoundChannel(socket))
@@ -101,7 +103,7 @@ final class GrpcServer {
                 .maxConnectionIdle(idle.toSeconds(), TimeUnit.SECONDS)
                 .addStreamTracerFactory(
                         new CallMemory.Budget(memory.reserve(MemoryPool.Use.GRPC_CALLS, 3L * maxRequestBytes)))
-                .addService(new MessagingApi(core, brokers, sessions, inflating).definition())
+                .addService(api.definition())
                 .build();
         try {
             server.start();
@@ -115,6 +117,7 @@ final class GrpcServer {
     /** Lets running calls finish for a moment, then closes all connections. */
     void close() {
         server.shutdown();
+        api.close();
         sessions.close();
         try {
             if (!server.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {

@@ -6,6 +6,7 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
@@ -78,6 +79,12 @@ record IncomingMessage(Message message, MessageType type, String properties) {
             case LITE -> message.getSystemProperties().getLiteTopic();
             default -> null;
         };
+    }
+
+    /** What its repeats have in common. */
+    String identity() {
+        return message.getUserPropertiesOrDefault(
+                Deduplication.IDEMPOTENCY_KEY, message.getSystemProperties().getMessageId());
     }
 
     /** The request that stores it. gRPC producers have no group, so the topic's name stands in. */

@@ -23,8 +23,10 @@ final class LiteSubscribing {
     private final BrokerCore core;
     private final Brokers brokers;
     private final ClientSessions sessions;
+    private final ReadableBrokers readable;
 
-    LiteSubscribing(BrokerCore core, Brokers brokers, ClientSessions sessions) {
+    LiteSubscribing(BrokerCore core, Brokers brokers, ClientSessions sessions, ReadableBrokers readable) {
+        this.readable = readable;
         this.core = core;
         this.brokers = brokers;
         this.sessions = sessions;
@@ -87,8 +89,8 @@ final class LiteSubscribing {
 
     private CompletableFuture<Void> send(Caller caller, LiteSubscription change) {
         ChangeLiteSubscriptions request = new ChangeLiteSubscriptions(List.of(change));
-        return brokers.serving(change.topic())
-                .thenCompose(names -> CompletableFuture.allOf(names.stream()
+        return readable.mastersOf(change.topic())
+                .thenCompose(masters -> CompletableFuture.allOf(masters.keySet().stream()
                         .map(name -> brokers.call(caller, name, change.topic(), request)
                                 .thenAccept(reply -> notifyEvicted(caller, change, reply)))
                         .toArray(CompletableFuture<?>[]::new)));

@@ -47,13 +47,14 @@ final class MessagingApi {
     private final Routes routes;
     private final Producing producing;
     private final Receiving receiving;
+    private final TopicReceives receives;
     private final Acknowledging acknowledging;
     private final LiteSubscribing lite;
     private final ServerServiceDefinition.Builder service =
             ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
     private final Map<String, Map<Code, LongAdder>> responses = new ConcurrentHashMap<>();
 
-    MessagingApi(BrokerCore core, Brokers brokers, ClientSessions sessions, Executor inflating) {
+    MessagingApi(BrokerCore core, Brokers brokers, ClientSessions sessions, Executor inflating, long heapBytes) {
         this.core = core;
         this.brokers = brokers;
         this.sessions = sessions;
@@ -62,8 +63,10 @@ final class MessagingApi {
         SendTargets targets = new SendTargets(core, brokers, endpoints);
         routes = new Routes(core, brokers, endpoints, targets);
         producing = new Producing(core, brokers, targets, sessions, statuses);
-        receiving = new Receiving(core, brokers, sessions, inflating);
-        lite = new LiteSubscribing(core, brokers, sessions);
+        ReadableBrokers readable = new ReadableBrokers(core, brokers, endpoints);
+        receives = new TopicReceives(core, readable, heapBytes);
+        receiving = new Receiving(core, brokers, sessions, receives, inflating);
+        lite = new LiteSubscribing(core, brokers, sessions, readable);
         acknowledging = new Acknowledging(brokers, sessions, statuses, new Traces(core));
         core.metrics()
                 .counters(
@@ -72,6 +75,11 @@ final class MessagingApi {
                         List.of("method", "status"),
                         all -> responses.forEach((method, byCode) ->
                                 byCode.forEach((code, count) -> all.call(count.doubleValue(), method, code.name()))));
+    }
+
+    /** Responds to the receives that wait. */
+    void close() {
+        receives.close();
     }
 
     /** The calls that the front end answers itself, once the pipeline has admitted them. */

@@ -129,15 +129,22 @@ final class Producing {
                         .build());
     }
 
-    /** Tries a second broker if the first is read-only and the route does not show it yet. Rust's SDK does not retry. */
+    /** Tries a second broker if the first is read-only or down, and the route does not show it yet. Rust's SDK does not retry. */
     private CompletableFuture<SendResultEntry> storeAnywhere(
             IncomingMessage message, MessageQueue target, Caller caller, SendTargets.Candidates candidates) {
         return store(message, target, caller)
-                .thenCompose(entry -> entry.getStatus().getCode() != Code.FORBIDDEN
+                .thenCompose(entry -> !mayGoElsewhere(entry, target, caller)
                         ? CompletableFuture.completedFuture(entry)
                         : targets.other(target, candidates)
                                 .thenCompose(other -> other.map(queue -> store(message, queue, caller))
                                         .orElseGet(() -> CompletableFuture.completedFuture(entry))));
+    }
+
+    /** A client that has given up repeats the message itself. */
+    private boolean mayGoElsewhere(SendResultEntry entry, MessageQueue target, Caller caller) {
+        Code code = entry.getStatus().getCode();
+        return code == Code.FORBIDDEN
+                || (code != Code.OK && caller.isOpen() && targets.isUnreachable(target.brokerName()));
     }
 
     private CompletableFuture<SendResultEntry> store(IncomingMessage message, MessageQueue target, Caller caller) {
@@ -148,6 +155,9 @@ final class Producing {
         return brokers.call(caller, target.brokerName(), target.topic(), request)
                 .handle((reply, failure) -> {
                     if (reply == null) {
+                        if (Statuses.isOutage(failure)) {
+                            targets.unreachable(target.brokerName());
+                        }
                         Status status = statuses.of(failure);
                         boolean tooLate = status.getCode() == Code.BAD_REQUEST
                                 && status.getMessage().contains("timerMaxDelaySec");

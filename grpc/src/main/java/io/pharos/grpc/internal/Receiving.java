@@ -16,7 +16,6 @@ import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,15 +46,15 @@ final class Receiving {
     private final ClientSessions sessions;
     private final Executor inflating;
     private final Traces traces;
-    private final LiteReceiving lite;
+    private final TopicReceives receives;
 
-    Receiving(BrokerCore core, Brokers brokers, ClientSessions sessions, Executor inflating) {
+    Receiving(BrokerCore core, Brokers brokers, ClientSessions sessions, TopicReceives receives, Executor inflating) {
         this.core = core;
         this.brokers = brokers;
         this.sessions = sessions;
         this.inflating = inflating;
         traces = new Traces(core);
-        lite = new LiteReceiving(core, brokers);
+        this.receives = receives;
     }
 
     /**
@@ -65,39 +64,46 @@ final class Receiving {
      */
     CompletableFuture<List<Message>> receive(
             ReceiveMessageRequest request, Caller caller, CallMemory memory, @Nullable Deadline deadline) {
-        PopMessage pop = popOf(request, caller, deadline);
+        TopicPops pops = popsOf(request, caller);
+        long waitMillis = waitMillis(request, caller, deadline);
         if (memory.room() <= 0) {
             throw new ApiException(
                     Code.TOO_MANY_REQUESTS,
                     "too many receives are open, or their responses have not been read; read them, or raise PHAROS_HEAP");
         }
         Renewals renewals = request.getAutoRenew() ? sessions.renewalsOf(caller) : null;
-        String named = request.getMessageQueue().getBroker().getName();
-        String brokerName = named.isEmpty() ? brokers.ownName() : named;
-
-        CompletableFuture<Delivery> popped = LiteGroup.of(core.group(pop.group())) != null
-                ? lite.pop(caller, brokerName, pop, request.getAutoRenew())
-                        .thenApply(found -> new Delivery(
-                                request, caller, found.reply(), record -> found.receipt(pop.group(), record)))
-                : brokers.call(caller, brokerName, pop.topic(), pop, Duration.ofMillis(pop.pollMillis()))
-                        .thenApply(reply -> new Delivery(request, caller, reply, receipts(pop, brokerName, reply)));
-        return popped.thenCompose(delivery -> {
+        String attemptId = pops.terms().ordered() ? pops.terms().attemptId() : null;
+        // A lite simple consumer only ever names the first broker of its route.
+        boolean namesBroker = pops.lite() == null || request.getAutoRenew();
+        TopicReceives.Options options = new TopicReceives.Options(
+                namesBroker ? request.getMessageQueue().getBroker().getName() : "",
+                renewals == null || attemptId == null ? null : renewals.brokerOf(attemptId),
+                waitMillis,
+                topicsHeldUp(request, pops));
+        return receives.receive(pops, options).thenCompose(found -> {
+            Delivery delivery = new Delivery(request, caller, found.reply(), found.receiptOf());
             Executor executor = delivery.records.stream().anyMatch(OutgoingMessages::isCompressed)
                     ? inflating
                     : caller.connection().eventLoop();
             return CompletableFuture.completedFuture(delivery)
-                    .thenApplyAsync(same -> same.convert(memory, renewals), executor)
+                    .thenApplyAsync(same -> same.convert(memory, renewals, attemptId), executor)
                     .whenComplete((messages, failure) -> delivery.finish(messages == null ? 0 : messages.size()));
         });
     }
 
-    private static Function<MessageRecord, Handles.Receipt> receipts(PopMessage pop, String brokerName, Reply reply) {
-        PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
-        return record -> new Handles.Receipt(
-                pop.group(), pop.topic(), answer.receipt(record, brokerName), record.physicalOffset());
+    /** The client's other topics, if it cannot receive from them while this receive waits. */
+    private List<ConsumedTopics.Topic> topicsHeldUp(ReceiveMessageRequest request, TopicPops pops) {
+        ClientSession session = sessions.find(pops.caller());
+        if (session == null
+                || pops.lite() != null
+                || (request.getAutoRenew() && !pops.caller().sdk().has(Sdk.Bug.SHARES_RECEIVE_THREADS))) {
+            return List.of();
+        }
+        session.topics().received(pops.terms(), core.clock().monotonicNanos());
+        return session.topics().otherThan(pops.terms().topic());
     }
 
-    private PopMessage popOf(ReceiveMessageRequest request, Caller caller, @Nullable Deadline deadline) {
+    private TopicPops popsOf(ReceiveMessageRequest request, Caller caller) {
         String group = Resources.group(request.getGroup());
         String topic =
                 Resources.repeatable(request.getMessageQueue().getTopic()).getName();
@@ -107,6 +113,44 @@ final class Receiving {
         long invisibleMillis = request.getAutoRenew()
                 ? Renewals.LEASE_MILLIS
                 : Acknowledging.invisibleMillis(request.getInvisibleDuration(), 1);
+        if (request.getAttemptId().length() > PopMessage.MAX_ATTEMPT_ID_CHARS) {
+            throw new ApiException(
+                    Code.BAD_REQUEST,
+                    "the attempt id has more than " + PopMessage.MAX_ATTEMPT_ID_CHARS + " characters");
+        }
+        GroupConfig config = core.group(group);
+        boolean ordered = config != null && config.consumeMessageOrderly();
+        boolean isLite = LiteGroup.of(config) != null;
+        // An ordered push consumer retries a failed message by itself. The rest of its batch would stay with it
+        // meanwhile,
+        // and would be stale when an operator has skipped that message.
+        int maxMessages = ordered && request.getAutoRenew() && !isLite
+                ? 1
+                : Math.min(request.getBatchSize(), PopMessage.MAX_MESSAGES);
+        // The queue id is ignored, as by Apache RocketMQ's proxy: some clients only ever name queue 0.
+        PopMessage terms = new PopMessage(
+                group,
+                topic,
+                -1,
+                maxMessages,
+                invisibleMillis,
+                0,
+                core.clock().wallMillis(),
+                false,
+                request.getFilterExpression().getType() == FilterType.SQL ? Subscription.SQL92 : Subscription.TAG,
+                request.getFilterExpression().getExpression(),
+                ordered,
+                request.getAttemptId().isEmpty() ? null : request.getAttemptId());
+        if (!isLite) {
+            return new TopicPops(brokers, caller, terms, null);
+        }
+        // Unless its group is ordered, a push consumer works on all messages of a response at once.
+        boolean keepsOrder =
+                !request.getAutoRenew() || (ordered && !caller.sdk().has(Sdk.Bug.OVERTAKES_RETRIES));
+        return TopicPops.ofLiteGroup(brokers, caller, terms, keepsOrder ? maxMessages : 1);
+    }
+
+    private long waitMillis(ReceiveMessageRequest request, Caller caller, @Nullable Deadline deadline) {
         long waitMillis = request.hasLongPollingTimeout()
                 ? Resources.millis(request.getLongPollingTimeout())
                 : DEFAULT_WAIT_MILLIS;
@@ -123,26 +167,7 @@ final class Receiving {
             }
             waitMillis = Math.min(waitMillis, remainingMillis - freeMillis);
         }
-        if (request.getAttemptId().length() > PopMessage.MAX_ATTEMPT_ID_CHARS) {
-            throw new ApiException(
-                    Code.BAD_REQUEST,
-                    "the attempt id has more than " + PopMessage.MAX_ATTEMPT_ID_CHARS + " characters");
-        }
-        GroupConfig config = core.group(group);
-        // The queue id is ignored, as by Apache RocketMQ's proxy: some clients only ever name queue 0.
-        return new PopMessage(
-                group,
-                topic,
-                -1,
-                Math.min(request.getBatchSize(), PopMessage.MAX_MESSAGES),
-                invisibleMillis,
-                Math.max(0, Math.min(waitMillis, MAX_WAIT_MILLIS)),
-                core.clock().wallMillis(),
-                false,
-                request.getFilterExpression().getType() == FilterType.SQL ? Subscription.SQL92 : Subscription.TAG,
-                request.getFilterExpression().getExpression(),
-                config != null && config.consumeMessageOrderly(),
-                request.getAttemptId().isEmpty() ? null : request.getAttemptId());
+        return Math.max(0, Math.min(waitMillis, MAX_WAIT_MILLIS));
     }
 
     /** The messages of one pop on their way to the client. */
@@ -175,7 +200,7 @@ final class Receiving {
         }
 
         /** The first messages, as far as the client still waits and reads. */
-        List<Message> convert(CallMemory memory, @Nullable Renewals renewals) {
+        List<Message> convert(CallMemory memory, @Nullable Renewals renewals, @Nullable String attemptId) {
             List<Message> messages = new ArrayList<>(records.size());
             Resource topic = Resources.repeatable(request.getMessageQueue().getTopic());
             long room = Math.min(memory.room(), MAX_RESPONSE_BYTES);
@@ -205,7 +230,7 @@ final class Receiving {
                                         ? request.getInvisibleDuration()
                                         : Resources.duration(Renewals.LEASE_MILLIS));
                 if (renewals != null) {
-                    renewals.add(handle, receipts.get(i));
+                    renewals.add(handle, receipts.get(i), attemptId);
                 }
                 room -= message.getBody().size();
                 messages.add(message.build());

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the messages of one push consumer invisible while it works on them. Thread-safe. */
 final class Renewals {
@@ -31,11 +32,13 @@ final class Renewals {
 
     private static final class Held {
         final Handles.Receipt receipt;
+        final @Nullable String attemptId;
         final long sinceNanos;
         volatile long dueNanos;
         volatile long visibleAt;
 
-        Held(Handles.Receipt receipt, long nowNanos) {
+        Held(Handles.Receipt receipt, @Nullable String attemptId, long nowNanos) {
+            this.attemptId = attemptId;
             this.receipt = receipt;
             visibleAt = receipt.receipt().popTime() + LEASE_MILLIS;
             sinceNanos = nowNanos;
@@ -62,10 +65,21 @@ final class Renewals {
         return held.size();
     }
 
-    void add(String handle, Handles.Receipt receipt) {
-        if (held.put(handle, new Held(receipt, clock.monotonicNanos())) == null) {
+    /** {@code attemptId} is that of an ordered receive, else null. */
+    void add(String handle, Handles.Receipt receipt, @Nullable String attemptId) {
+        if (held.put(handle, new Held(receipt, attemptId, clock.monotonicNanos())) == null) {
             total.incrementAndGet();
         }
+    }
+
+    /** The broker group that has served an attempt whose messages are still held; null for none. */
+    @Nullable
+    String brokerOf(String attemptId) {
+        return held.values().stream()
+                .filter(message -> attemptId.equals(message.attemptId))
+                .map(message -> message.receipt.brokerName())
+                .findAny()
+                .orElse(null);
     }
 
     boolean remove(String handle) {

@@ -2,6 +2,7 @@ package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.MessageType;
+import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.google.common.hash.Hashing;
@@ -13,6 +14,7 @@ import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.protocol.route.TopicRoute;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,11 +28,17 @@ final class SendTargets {
     private static final Duration LAYOUT_LIFETIME = Duration.ofMinutes(10);
     private static final int MAX_LAYOUTS = 10_000;
 
+    /** Longer than a forwarded request's timeout, so that a client's own retry goes elsewhere. */
+    private static final Duration AVOID_TIME = Duration.ofSeconds(5);
+
     private final BrokerCore core;
     private final String ownName;
     private final BrokerEndpoints endpoints;
-    private final RecentRoutes recentRoutes;
+    private final Brokers brokers;
     private final LoadingCache<String, KeyLayout> layouts;
+
+    /** The broker groups that could not be reached lately. */
+    private final Cache<String, Boolean> failed;
 
     /**
      * Where the messages of one call can go.
@@ -44,7 +52,13 @@ final class SendTargets {
         this.core = core;
         this.endpoints = endpoints;
         ownName = brokers.ownName();
-        recentRoutes = new RecentRoutes(core);
+        this.brokers = brokers;
+        failed = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(core.clock()::monotonicNanos)
+                .expireAfterWrite(AVOID_TIME)
+                .maximumSize(MAX_LAYOUTS)
+                .build();
         layouts = Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .ticker(core.clock()::monotonicNanos)
@@ -56,9 +70,9 @@ final class SendTargets {
     /** {@code hasKeys} is whether a message of the call has a message group or a lite topic. */
     CompletableFuture<Candidates> candidates(String topic, @Nullable TopicConfig own, boolean hasKeys) {
         boolean needsRoute = hasKeys || own == null;
-        return (needsRoute ? core.cluster().cachedRoute(topic) : recentRoutes.of(topic)).thenCompose(route -> {
+        return (needsRoute ? core.cluster().cachedRoute(topic) : brokers.recentRoute(topic)).thenCompose(route -> {
             Candidates all = new Candidates(topic, own, route, Set.of());
-            return needsRoute || isBypassed(all) ? withExclusions(all) : CompletableFuture.completedFuture(all);
+            return needsRoute || isSpread(all) ? withExclusions(all) : CompletableFuture.completedFuture(all);
         });
     }
 
@@ -82,10 +96,12 @@ final class SendTargets {
     MessageQueue of(IncomingMessage message, Candidates candidates) {
         String topic = candidates.topic;
         String key = message.orderingKey();
-        if (candidates.own != null && key == null && !isBypassed(candidates)) {
+        if (candidates.own != null
+                && key == null
+                && (!isSpread(candidates) || writable(candidates).isEmpty())) {
             return new MessageQueue(topic, ownName, -1);
         }
-        List<QueueData> queues = key == null ? writable(candidates) : layout(message, candidates);
+        List<QueueData> queues = key == null ? reachable(writable(candidates)) : layout(message, candidates);
         int count = queues.stream().mapToInt(QueueData::writeQueues).sum();
         if (count == 0) {
             throw candidates.route.isEmpty()
@@ -93,9 +109,10 @@ final class SendTargets {
                     : new ApiException(
                             Code.FORBIDDEN, "topic[" + topic + "] has no writable queue on a broker that serves gRPC");
         }
+        // A repeat goes where the first message went, so that deduplication finds it.
         int index = key != null
                 ? Hashing.consistentHash(key.hashCode(), count)
-                : ThreadLocalRandom.current().nextInt(count);
+                : Hashing.consistentHash(Hashing.murmur3_128().hashUnencodedChars(message.identity()), count);
         int broker = 0;
         while (index >= queues.get(broker).writeQueues()) {
             index -= queues.get(broker++).writeQueues();
@@ -106,13 +123,30 @@ final class SendTargets {
                     Code.INTERNAL_SERVER_ERROR,
                     "broker[" + name + "] keeps this message's order, and does not serve gRPC now; try again");
         }
-        return new MessageQueue(topic, name, index);
+        return new MessageQueue(topic, name, key == null ? -1 : index);
+    }
+
+    /** Messages without a key avoid a broker group for some seconds. */
+    void unreachable(String brokerName) {
+        failed.put(brokerName, true);
+    }
+
+    boolean isUnreachable(String brokerName) {
+        return failed.getIfPresent(brokerName) != null;
+    }
+
+    /** All of them if none is reachable. */
+    private List<QueueData> reachable(List<QueueData> writable) {
+        List<QueueData> reachable = writable.stream()
+                .filter(queues -> !isUnreachable(queues.brokerName()))
+                .toList();
+        return reachable.isEmpty() ? writable : reachable;
     }
 
     /** Another writable broker than the one that has refused a message, if there is one. */
     CompletableFuture<Optional<MessageQueue>> other(MessageQueue refused, Candidates candidates) {
         return withExclusions(candidates).thenApply(usable -> {
-            List<MessageQueue> others = writable(usable).stream()
+            List<MessageQueue> others = reachable(writable(usable)).stream()
                     .map(queues -> new MessageQueue(refused.topic(), queues.brokerName(), -1))
                     .filter(queue -> !queue.brokerName().equals(refused.brokerName()))
                     .toList();
@@ -152,6 +186,7 @@ final class SendTargets {
     private static List<QueueData> writable(Candidates candidates) {
         return candidates.route.stream()
                 .flatMap(route -> route.queues().stream().filter(queues -> isWritable(candidates, route, queues)))
+                .sorted(Comparator.comparing(QueueData::brokerName))
                 .toList();
     }
 
@@ -160,6 +195,16 @@ final class SendTargets {
                 && (queues.permission() & Permission.WRITE) != 0
                 && Brokers.masterOf(route, queues.brokerName()).isPresent()
                 && !candidates.excluded.contains(queues.brokerName());
+    }
+
+    /** Whether this broker chooses the broker group. Otherwise the client has, by the endpoint that it called. */
+    private boolean isSpread(Candidates candidates) {
+        return isBypassed(candidates)
+                || (brokers.isProxy()
+                        && candidates
+                                .route
+                                .filter(route -> route.queues().size() > 1)
+                                .isPresent());
     }
 
     /** Whether the route sends writes past this broker, as after a fence. The Go and Rust SDKs ignore that. */

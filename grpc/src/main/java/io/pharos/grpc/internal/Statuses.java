@@ -48,8 +48,7 @@ final class Statuses {
             return of(refusal.code(), message);
         }
         if (cause instanceof RequestFailed refusal) {
-            boolean denied = refusal.code() == ResponseCode.NO_PERMISSION && ListDenials.isDenial(refusal.remark());
-            return of(denied ? Code.UNAUTHORIZED : codeOf(refusal.code()), refusal.remark());
+            return of(isDenial(refusal) ? Code.UNAUTHORIZED : codeOf(refusal.code()), refusal.remark());
         }
         if (cause instanceof RejectedExecutionException) {
             return of(Code.TOO_MANY_REQUESTS, "the broker is busy; try again later");
@@ -73,6 +72,21 @@ final class Statuses {
     /** Whether the broker has refused a request with a response code. */
     static boolean isRefusal(@Nullable Throwable failure, int responseCode) {
         return failure != null && causeOf(failure) instanceof RequestFailed refusal && refusal.code() == responseCode;
+    }
+
+    /** Whether access control has refused the caller. */
+    static boolean isDenial(Throwable failure) {
+        return causeOf(failure) instanceof RequestFailed refusal
+                && refusal.code() == ResponseCode.NO_PERMISSION
+                && ListDenials.isDenial(refusal.remark());
+    }
+
+    /** Whether a broker group has no master that responds. */
+    static boolean isOutage(Throwable failure) {
+        Throwable cause = causeOf(failure);
+        return cause instanceof IOException
+                || cause instanceof TimeoutException
+                || isRefusal(cause, ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
     /** The status of a call with several entries. */

@@ -1,7 +1,6 @@
 package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Code;
-import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
@@ -129,7 +128,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
         Scheduler.Cancellation earlier = repeating;
         if (earlier != null) {
             earlier.cancel();
-        } else if (sent.getUserAgent().getLanguage() == Language.NODE_JS) {
+        } else if (Sdk.of(sent.getUserAgent()).has(Sdk.Bug.MISSES_EARLY_SETTINGS)) {
             repeat(command(ClientSettings.serverPart(completed)), FIRST_REPEAT);
         }
     }
@@ -141,10 +140,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
                 .build();
     }
 
-    /**
-     * The Node.js SDK starts only when settings arrive after its last route response. Another broker may serve those
-     * routes, so the settings are repeated at growing intervals.
-     */
+    /** Another broker may serve the client's routes, so the settings are repeated at growing intervals. */
     private void repeat(TelemetryCommand settings, Duration delay) {
         repeating = core.timer().schedule(delay, () -> {
             if (send(settings) && delay.multipliedBy(2).compareTo(LAST_REPEAT) <= 0) {

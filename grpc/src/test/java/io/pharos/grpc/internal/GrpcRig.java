@@ -39,7 +39,9 @@ import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.route.TopicConfig;
@@ -49,6 +51,7 @@ import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -129,6 +132,11 @@ final class GrpcRig implements AutoCloseable {
         assertThat(created.code()).as(created.remark()).isZero();
     }
 
+    void createGroup(String json) {
+        Command created = remoting(new CreateGroup(GroupConfig.decode(StandardCharsets.UTF_8.encode(json))));
+        assertThat(created.code()).as(created.remark()).isZero();
+    }
+
     Command remoting(Request request) {
         return remoting(broker.address(), request);
     }
@@ -142,6 +150,19 @@ final class GrpcRig implements AutoCloseable {
                 .toURL()
                 .openStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** The sum of a metric's series. */
+    long metric(String name) {
+        try {
+            return metrics()
+                    .lines()
+                    .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
+                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                    .sum();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 

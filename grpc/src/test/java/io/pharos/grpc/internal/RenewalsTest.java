@@ -36,7 +36,7 @@ class RenewalsTest {
 
     @BeforeEach
     void hold() {
-        renewals.add("h", new Handles.Receipt("g", "T", new PopReceipt(0, POP_TIME, 0, 0, 0, "b", 0, 0), 0));
+        renewals.add("h", new Handles.Receipt("g", "T", new PopReceipt(0, POP_TIME, 0, 0, 0, "b", 0, 0), 0), null);
     }
 
     private void after(Duration time) {

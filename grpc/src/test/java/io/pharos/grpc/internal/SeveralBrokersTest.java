@@ -1,5 +1,6 @@
 package io.pharos.grpc.internal;
 
+import static io.pharos.grpc.internal.GrpcCluster.stored;
 import static io.pharos.grpc.internal.GrpcRig.GROUP;
 import static io.pharos.grpc.internal.GrpcRig.TOPIC;
 import static io.pharos.grpc.internal.GrpcRig.ack;
@@ -24,15 +25,12 @@ import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.Channel;
-import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.grpc.internal.GrpcRig.Exchange;
 import io.pharos.grpc.internal.GrpcRig.Received;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.CreateTopic;
-import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetProducerConnectionList;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.SetFence;
@@ -48,11 +46,9 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,47 +65,28 @@ class SeveralBrokersTest {
     @TempDir
     Path directory;
 
-    private final GrpcRig.SkippingClock clock = new GrpcRig.SkippingClock();
-    private final List<GrpcRig> rigs = new ArrayList<>();
+    private GrpcCluster cluster;
+    private GrpcRig.SkippingClock clock;
     private NameServer names;
     private GrpcRig a;
     private GrpcRig b;
 
     /** The settings are those of broker b. */
     private void start(String... settings) throws Exception {
-        names = NameServer.start(
-                NameServerConfig.reader()
-                        .flags(Map.of(
-                                "bindAddress",
-                                "127.0.0.1",
-                                "listenPort",
-                                Integer.toString(TestPorts.reserve()),
-                                "metricsPort",
-                                "-1",
-                                "dataDir",
-                                directory.resolve("names").toString()))
-                        .build(),
-                Clock.system());
-        a = broker("a", "transactionTimeOut", "1000", "transactionCheckInterval", "1000");
-        b = broker("b", settings);
-        for (GrpcRig rig : rigs) {
+        cluster = new GrpcCluster(directory);
+        clock = cluster.clock;
+        names = cluster.names;
+        a = cluster.broker("a", "transactionTimeOut", "1000", "transactionCheckInterval", "1000");
+        b = cluster.broker("b", settings);
+        for (GrpcRig rig : cluster.rigs) {
             Channel channel = rig.connect("setup");
             await().atMost(MINUTE).until(() -> route(channel).size() == 4);
         }
     }
 
-    private GrpcRig broker(String name, String... settings) throws Exception {
-        String[] all = Stream.concat(Stream.of("brokerName", name, "namesrvAddr", names.address()), Stream.of(settings))
-                .toArray(String[]::new);
-        GrpcRig rig = new GrpcRig(directory.resolve("store" + rigs.size()), clock, all);
-        rigs.add(rig);
-        return rig;
-    }
-
     @AfterEach
     void stop() {
-        rigs.forEach(GrpcRig::close);
-        names.close();
+        cluster.close();
     }
 
     /** The broker and address of each queue, for a client whose access point is a load balancer. */
@@ -133,19 +110,11 @@ class SeveralBrokersTest {
         return request;
     }
 
-    private static long stored(GrpcRig rig) {
-        return IntStream.range(0, 2)
-                .mapToLong(queue -> Long.parseLong(rig.remoting(new GetMaxOffset(TOPIC.getName(), queue, true))
-                        .ext()
-                        .get("offset")))
-                .sum();
-    }
-
     @Test
     void routesHaveTheAdvertisedAddress() throws Exception {
         start("grpcAdvertisedHost", "outside.example", "grpcAdvertisedPort", "18081");
 
-        for (GrpcRig rig : rigs) {
+        for (GrpcRig rig : cluster.rigs) {
             assertThat(route(rig.connect("client"))).containsOnly("a 127.0.0.1:" + a.port, "b outside.example:18081");
         }
     }
@@ -230,7 +199,8 @@ class SeveralBrokersTest {
     @ValueSource(booleans = {false, true})
     void oneAddressServesEverything(boolean slave) throws Exception {
         start("grpcRouteMode", "PROXY");
-        GrpcRig entry = slave ? broker("a", "grpcRouteMode", "PROXY", "brokerId", "1", "brokerRole", "SLAVE") : b;
+        GrpcRig entry =
+                slave ? cluster.broker("a", "grpcRouteMode", "PROXY", "brokerId", "1", "brokerRole", "SLAVE") : b;
         Channel client = entry.connect("client");
         await().atMost(MINUTE)
                 .untilAsserted(() ->

@@ -166,12 +166,9 @@ public final class Clients implements AutoCloseable {
         };
     }
 
-    /** The client for a pop of all queues. Only raw requests show that a message is from a retry topic. */
+    /** The client for a pop of all queues. Only raw requests show that a message is from a retry topic, and keep to one broker. */
     public Kind popperKind(Group group, Topic topic) {
-        return !group.retries().isEmpty()
-                        || (kind == Kind.JAVA && topic.brokers().size() > 1)
-                ? Kind.RAW
-                : kind;
+        return !group.retries().isEmpty() || topic.brokers().size() > 1 ? Kind.RAW : kind;
     }
 
     public Popper popper(Kind client, Group group, QueueRef queue) {

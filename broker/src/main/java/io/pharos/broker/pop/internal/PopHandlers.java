@@ -69,8 +69,7 @@ public final class PopHandlers {
     }
 
     private CompletionStage<Reply> pop(PopMessage request, Exchange exchange) {
-        BooleanSupplier allowed = guard.watch(
-                exchange, Action.SUB, List.of(Resource.group(request.group()), Resource.topic(request.topic())));
+        BooleanSupplier allowed = watchRights(exchange, request.group(), request.topic());
         int bulkMessages = BulkPop.maxMessagesOf(exchange.command().ext());
         boolean isBulk = bulkMessages > 0;
         int granted = isBulk && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : bulkMessages;
@@ -81,6 +80,10 @@ public final class PopHandlers {
         return result.thenApply(popped -> popped.deliveries().isEmpty()
                 ? nothing(PopCodes.POLLING_TIMEOUT, popped)
                 : delivered(request, isBulk, popped));
+    }
+
+    private BooleanSupplier watchRights(Exchange exchange, String group, String topic) {
+        return guard.watch(exchange, Action.SUB, List.of(Resource.group(group), Resource.topic(topic)));
     }
 
     private Reply delivered(PopMessage request, boolean isBulk, Popped popped) {
@@ -183,7 +186,8 @@ public final class PopHandlers {
 
     private CompletionStage<Reply> awaitMessages(PopNotification request, Exchange exchange) {
         try {
-            return service.awaitMessages(request, exchange.connection())
+            return service.awaitMessages(
+                            request, exchange.connection(), watchRights(exchange, request.group(), request.topic()))
                     .thenApply(found -> Reply.ok(PopNotification.answer(found, false)));
         } catch (RequestFailed refusal) {
             if (refusal.code() != PopCodes.POLLING_FULL) {

@@ -158,7 +158,7 @@ public final class PopService implements MasterService {
     }
 
     /** Completes with whether a pop may find a message. */
-    CompletableFuture<Boolean> awaitMessages(PopNotification request, Connection consumer) {
+    CompletableFuture<Boolean> awaitMessages(PopNotification request, Connection consumer, BooleanSupplier allowed) {
         PopMessage pop = new PopMessage(
                 request.group(),
                 request.topic(),
@@ -172,7 +172,7 @@ public final class PopService implements MasterService {
                 null,
                 request.ordered(),
                 request.attemptId());
-        return poll(pop, 0, PopFilter.ALL, true, consumer, () -> true).thenApply(found -> found.remaining() > 0);
+        return poll(pop, 0, PopFilter.ALL, true, consumer, allowed).thenApply(found -> found.remaining() > 0);
     }
 
     private CompletableFuture<Popped> poll(

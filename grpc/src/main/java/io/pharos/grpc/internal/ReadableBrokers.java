@@ -1,0 +1,43 @@
+package io.pharos.grpc.internal;
+
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.TopicRoute;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds the broker groups from which gRPC consumers receive a topic. Thread-safe. */
+record ReadableBrokers(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints) {
+    /** The address of each group's master, by name. This broker alone if no other is known. */
+    CompletableFuture<Map<String, String>> mastersOf(String topic) {
+        return brokers.recentRoute(topic)
+                .thenCompose(route -> route.isEmpty()
+                        ? CompletableFuture.completedFuture(Map.<String, String>of())
+                        : endpoints
+                                .excludedFrom(route.get(), topic)
+                                .thenApply(excluded -> mastersOf(topic, route.get(), excluded)))
+                .thenApply(masters -> masters.isEmpty()
+                        ? Map.of(brokers.ownName(), core.config().address())
+                        : masters);
+    }
+
+    private Map<String, String> mastersOf(String topic, TopicRoute route, Set<String> excluded) {
+        Map<String, String> masters = new TreeMap<>();
+        if (core.topic(topic) != null) {
+            // After a restart or an election, this broker serves before the name servers list it.
+            masters.put(brokers.ownName(), core.config().address());
+        }
+        for (QueueData queues : route.queues()) {
+            String name = queues.brokerName();
+            if ((queues.permission() & Permission.READ) == 0 || excluded.contains(name)) {
+                masters.remove(name);
+            } else {
+                Brokers.masterOf(route, name).ifPresent(address -> masters.put(name, address));
+            }
+        }
+        return masters;
+    }
+}

@@ -1,0 +1,96 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Language;
+import apache.rocketmq.v2.UA;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The SDK that a client uses, and the table of all SDK bugs that the server avoids. */
+record Sdk(Language language, String version) {
+    /** For a workaround that does no harm once the SDK is fixed. */
+    private static final String ALL_VERSIONS = "";
+
+    private static final Pattern VERSION = Pattern.compile("v?(\\d{1,6})\\.(\\d{1,6})\\.(\\d{1,6})");
+    private static final int MAX_VERSION_CHARS = 32;
+
+    /** A bug, with the language and the last version that has it. */
+    enum Bug {
+        /** It starts only if settings arrive after its last route response. */
+        MISSES_EARLY_SETTINGS(Language.NODE_JS, ALL_VERSIONS),
+        /** A command of more than 4 MiB breaks its telemetry stream. */
+        BREAKS_ON_LARGE_COMMANDS(Language.NODE_JS, ALL_VERSIONS),
+        /** It ignores a retry policy with listed delays, and then gives up a FIFO message at its first failure. */
+        IGNORES_LISTED_DELAYS(Language.NODE_JS, ALL_VERSIONS),
+        /** It takes the seconds of an exponential retry policy for milliseconds. */
+        READS_SECONDS_AS_MILLIS(Language.NODE_JS, "1.0.8"),
+        /** It replaces an exponential retry policy by 17 attempts, a second apart, and drops fractions of a second. */
+        IGNORES_EXPONENTIAL_DELAYS(Language.PYTHON, ALL_VERSIONS),
+        /** Its push consumer never frees the cache slot of a message whose receipt handle is refused. */
+        LEAKS_REFUSED_MESSAGES(Language.PYTHON, ALL_VERSIONS),
+        /** Its push consumer runs the receives of all topics on a few threads, so idle topics hold up the others. */
+        SHARES_RECEIVE_THREADS(Language.PYTHON, ALL_VERSIONS),
+        /** Its push consumer goes on with an ordered batch while a failed message waits for its retry. */
+        OVERTAKES_RETRIES(Language.GOLANG, ALL_VERSIONS);
+
+        private final Language language;
+        private final String lastVersion;
+
+        Bug(Language language, String lastVersion) {
+            this.language = language;
+            this.lastVersion = lastVersion;
+        }
+    }
+
+    Sdk {
+        version = VERSION.matcher(version).lookingAt() && version.length() <= MAX_VERSION_CHARS ? version : "";
+    }
+
+    static Sdk of(UA userAgent) {
+        return new Sdk(userAgent.getLanguage(), userAgent.getVersion());
+    }
+
+    /** From the headers {@code x-mq-language} and {@code x-mq-client-version}, which come with every call. */
+    static Sdk ofHeaders(@Nullable String language, @Nullable String version) {
+        Language known = switch (String.valueOf(language)) {
+            case "JAVA" -> Language.JAVA;
+            case "GO", "GOLANG" -> Language.GOLANG;
+            case "PYTHON" -> Language.PYTHON;
+            case "HTTP", "NODE_JS" -> Language.NODE_JS;
+            case "DOTNET" -> Language.DOT_NET;
+            case "CPP" -> Language.CPP;
+            case "RUST" -> Language.RUST;
+            default -> Language.LANGUAGE_UNSPECIFIED;
+        };
+        return new Sdk(known, version == null ? "" : version);
+    }
+
+    /** A client without a readable version is taken to have only the bugs of all versions. */
+    boolean has(Bug bug) {
+        return language == bug.language
+                && (bug.lastVersion.equals(ALL_VERSIONS)
+                        || (!version.isEmpty() && Arrays.compare(numbers(version), numbers(bug.lastVersion)) <= 0));
+    }
+
+    private static int[] numbers(String version) {
+        Matcher parts = VERSION.matcher(version);
+        return parts.lookingAt()
+                ? List.of(1, 2, 3).stream()
+                        .mapToInt(part -> Integer.parseInt(parts.group(part)))
+                        .toArray()
+                : new int[0];
+    }
+
+    /** The language as the remoting protocol names it. */
+    io.pharos.protocol.frame.Language remotingLanguage() {
+        return io.pharos.protocol.frame.Language.valueOf(
+                switch (language) {
+                    case JAVA, CPP, RUST, PYTHON, PHP, NODE_JS, RUBY -> language.name();
+                    case DOT_NET -> "DOTNET";
+                    case GOLANG -> "GO";
+                    default -> "OTHER";
+                });
+    }
+}

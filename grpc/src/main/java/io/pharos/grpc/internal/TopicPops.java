@@ -1,0 +1,134 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import com.google.common.hash.Hashing;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopLiteMessage;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopNotification;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.message.MessageRecord;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests with which a client's receive reaches any one broker group of its topic. Its pops never wait, so that
+ * nothing is leased to a receive that another broker group has served meanwhile.
+ *
+ * @param terms has no poll time
+ * @param lite replaces {@code terms} for a lite group; null for another
+ */
+record TopicPops(
+        Brokers brokers,
+        Caller caller,
+        PopMessage terms,
+        @Nullable PopLiteMessage lite) implements TopicWatch.Notifier {
+
+    /** The response of the broker group that had messages. */
+    record Found(Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining) {}
+
+    static TopicPops ofLiteGroup(Brokers brokers, Caller caller, PopMessage terms, int maxPerName) {
+        String filter = Objects.requireNonNullElse(terms.expression(), "").strip();
+        if (!filter.isEmpty() && !filter.equals("*")) {
+            throw new ApiException(
+                    Code.ILLEGAL_FILTER_EXPRESSION,
+                    "a lite consumer receives all messages of its lite topics; use the filter *");
+        }
+        PopLiteMessage lite = new PopLiteMessage(
+                caller.clientId(),
+                terms.group(),
+                terms.topic(),
+                terms.maxMessages(),
+                maxPerName,
+                terms.invisibleMillis(),
+                0,
+                terms.bornMillis(),
+                terms.attemptId(),
+                false);
+        return new TopicPops(brokers, caller, terms, lite);
+    }
+
+    /** The same client's requests for another of its topics. */
+    TopicPops withSubscription(String topic, String expressionType, String expression) {
+        PopMessage other = new PopMessage(
+                terms.group(), topic, -1, 1, 0, 0, 0, false, expressionType, expression, terms.ordered(), null);
+        return new TopicPops(brokers, caller, other, null);
+    }
+
+    TopicWatches.Key key() {
+        Credential signer = caller.credential();
+        String filter = terms.expressionType() + " " + terms.expression();
+        return new TopicWatches.Key(
+                terms.group(),
+                terms.topic(),
+                signer == null ? null : signer.accessKey(),
+                terms.ordered(),
+                lite != null
+                        ? caller.clientId()
+                        : Hashing.murmur3_128().hashUnencodedChars(filter).toString());
+    }
+
+    /** Fails with {@link PopCodes#POLLING_TIMEOUT} if the broker group has no message. */
+    CompletableFuture<Found> pop(String brokerName) {
+        if (lite != null) {
+            return call(caller, brokerName, lite, 0)
+                    .thenApply(reply -> new Found(reply, record -> liteReceipt(reply, record, brokerName), 0));
+        }
+        return call(caller, brokerName, terms, 0).thenApply(reply -> {
+            PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
+            return new Found(
+                    reply,
+                    record -> new Handles.Receipt(
+                            terms.group(), terms.topic(), answer.receipt(record, brokerName), record.physicalOffset()),
+                    answer.remaining());
+        });
+    }
+
+    private Handles.Receipt liteReceipt(Reply reply, MessageRecord record, String brokerName) {
+        AckMessage ack = PopLiteMessage.Answer.from(reply.ext()).ack(terms.group(), record, brokerName);
+        return new Handles.Receipt(terms.group(), ack.topic(), ack.receipt(), record.physicalOffset(), ack.liteTopic());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> await(String brokerName, long waitMillis) {
+        // It serves other receives too, so it outlives this one.
+        Caller waiting = caller.detached();
+        Request request = lite != null
+                ? lite.waiting(waitMillis, true)
+                : new PopNotification(terms.group(), terms.topic(), -1, waitMillis, 0, terms.ordered(), null);
+        CompletableFuture<Boolean> hasMessages = call(waiting, brokerName, request, waitMillis)
+                .thenApply(reply -> lite != null || hasMessages(reply))
+                .exceptionallyCompose(failure -> isEmpty(failure)
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure));
+        CompletableFuture<?> unused = hasMessages.whenComplete((result, failure) -> waiting.cancel());
+        return hasMessages;
+    }
+
+    private static boolean hasMessages(Reply notification) {
+        if (Boolean.parseBoolean(notification.ext().get("pollingFull"))) {
+            throw new RequestFailed(
+                    PopCodes.POLLING_FULL, "too many pops wait on a broker of this topic; raise its PHAROS_HEAP");
+        }
+        return Boolean.parseBoolean(notification.ext().get("hasMsg"));
+    }
+
+    private CompletableFuture<Reply> call(Caller client, String brokerName, Request request, long waitMillis) {
+        try {
+            return brokers.call(client, brokerName, terms.topic(), request, Duration.ofMillis(waitMillis));
+        } catch (RuntimeException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+    }
+
+    static boolean isEmpty(@Nullable Throwable failure) {
+        return Statuses.isRefusal(failure, PopCodes.POLLING_TIMEOUT);
+    }
+}

@@ -1,0 +1,75 @@
+package io.pharos.grpc.internal;
+
+import static io.pharos.grpc.internal.GrpcRig.TOPIC;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.base.Clock;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.testkit.TestPorts;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A name server, and brokers with gRPC that share a clock. */
+final class GrpcCluster implements AutoCloseable {
+    final GrpcRig.SkippingClock clock = new GrpcRig.SkippingClock();
+    final List<GrpcRig> rigs = new ArrayList<>();
+    final NameServer names;
+
+    private final Path directory;
+
+    GrpcCluster(Path directory) throws Exception {
+        this.directory = directory;
+        Map<String, String> flags = Map.of(
+                "bindAddress",
+                "127.0.0.1",
+                "listenPort",
+                Integer.toString(TestPorts.reserve()),
+                "metricsPort",
+                "-1",
+                "dataDir",
+                directory.resolve("names").toString());
+        names = NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system());
+    }
+
+    /** The settings are keys and values in turn. */
+    GrpcRig broker(String name, String... settings) throws Exception {
+        String[] all = Stream.concat(Stream.of("brokerName", name, "namesrvAddr", names.address()), Stream.of(settings))
+                .toArray(String[]::new);
+        GrpcRig rig = new GrpcRig(directory.resolve("store" + rigs.size()), clock, all);
+        rigs.add(rig);
+        return rig;
+    }
+
+    /** Waits until the name server lists a topic on so many broker groups. */
+    void awaitRoute(String topic, int groups) {
+        await().until(() -> rigs.get(0)
+                .broker
+                .core()
+                .cluster()
+                .route(topic)
+                .join()
+                .filter(route -> route.queues().size() == groups)
+                .isPresent());
+    }
+
+    /** The messages of the rig's topic. */
+    static long stored(GrpcRig rig) {
+        return IntStream.range(0, 2)
+                .mapToLong(queue -> Long.parseLong(rig.remoting(new GetMaxOffset(TOPIC.getName(), queue, true))
+                        .ext()
+                        .get("offset")))
+                .sum();
+    }
+
+    @Override
+    public void close() {
+        rigs.forEach(GrpcRig::close);
+        names.close();
+    }
+}

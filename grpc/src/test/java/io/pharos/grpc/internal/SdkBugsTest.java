@@ -1,0 +1,182 @@
+package io.pharos.grpc.internal;
+
+import static io.pharos.grpc.internal.GrpcRig.GROUP;
+import static io.pharos.grpc.internal.GrpcRig.TOPIC;
+import static io.pharos.grpc.internal.GrpcRig.ack;
+import static io.pharos.grpc.internal.GrpcRig.assertStatus;
+import static io.pharos.grpc.internal.GrpcRig.message;
+import static io.pharos.grpc.internal.GrpcRig.receive;
+import static io.pharos.grpc.internal.GrpcRig.receiveRequest;
+import static io.pharos.grpc.internal.GrpcRig.resource;
+import static io.pharos.grpc.internal.GrpcRig.send;
+import static io.pharos.grpc.internal.GrpcRig.stub;
+import static io.pharos.grpc.internal.GrpcRig.telemetry;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
+import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.ReceiveMessageRequest;
+import apache.rocketmq.v2.TelemetryCommand;
+import io.grpc.Channel;
+import io.pharos.grpc.internal.GrpcRig.Exchange;
+import io.pharos.grpc.internal.GrpcRig.Received;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.internal.group.SkipMessage;
+import io.pharos.suite.internal.Tags;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Replays the call sequences in which an SDK would lose order, time or capacity. */
+@Tag(Tags.INTEGRATION)
+class SdkBugsTest {
+    private static final long LONG = 600_000;
+
+    @TempDir
+    Path directory;
+
+    private final GrpcRig.SkippingClock clock = new GrpcRig.SkippingClock();
+    private GrpcRig rig;
+
+    @BeforeEach
+    void start() throws Exception {
+        rig = new GrpcRig(directory, clock);
+    }
+
+    @AfterEach
+    void stop() {
+        rig.close();
+    }
+
+    private Channel connect(String clientId, String language) {
+        return rig.connect(clientId, "x-mq-language", language, "x-mq-client-version", "5.1.1");
+    }
+
+    private static ReceiveMessageRequest.Builder push(long waitMillis) {
+        return receiveRequest(0, waitMillis).setAutoRenew(true);
+    }
+
+    private void sendOrdered(Channel client, int count) {
+        rig.createGroup("{\"groupName\":\"workers\",\"consumeMessageOrderly\":true}");
+        for (int i = 0; i < count; i++) {
+            Message.Builder message = message("m" + i);
+            message.getSystemPropertiesBuilder().setMessageGroup("key");
+            assertStatus(send(client, message), Code.OK, "");
+        }
+    }
+
+    private static List<String> consume(Channel client, int count) {
+        List<String> seen = new ArrayList<>();
+        while (seen.size() < count) {
+            Received received = receive(client, push(LONG));
+            seen.addAll(received.bodies());
+            assertStatus(ack(client, received.handle()).getStatus(), Code.OK, "");
+        }
+        return seen;
+    }
+
+    /** Go consumes whatever it has, while a failed message waits for its retry. */
+    @Test
+    void goGetsNothingOfAQueueWhileItRetriesAMessage() {
+        Channel go = connect("go", "GO");
+        sendOrdered(go, 4);
+
+        Received failing = receive(go, push(LONG));
+        assertThat(failing.bodies()).containsExactly("m0");
+        assertThat(receive(go, push(0)).bodies()).isEmpty();
+        ack(go, failing.handle());
+
+        assertThat(consume(go, 3)).containsExactly("m1", "m2", "m3");
+    }
+
+    /** Java retries a FIFO message by itself until its attempts are used up, whatever the broker has done with it. */
+    @Test
+    void aSkipFreesTheMessagesAfterTheOneThatJavaRetries() {
+        Channel java = connect("java", "JAVA");
+        sendOrdered(java, 13);
+        Received failing = receive(java, push(LONG));
+        int queueId = failing.messages().get(0).getSystemProperties().getQueueId();
+
+        assertThat(rig.remoting(new SkipMessage(GROUP.getName(), TOPIC.getName(), queueId, SkipMessage.OLDEST, false))
+                        .code())
+                .isZero();
+
+        assertThat(consume(java, 12))
+                .isEqualTo(IntStream.rangeClosed(1, 12).mapToObj(i -> "m" + i).toList());
+        ForwardMessageToDeadLetterQueueRequest givenUp = ForwardMessageToDeadLetterQueueRequest.newBuilder()
+                .setGroup(GROUP)
+                .setTopic(TOPIC)
+                .setReceiptHandle(failing.handle())
+                .build();
+        assertStatus(stub(java).forwardMessageToDeadLetterQueue(givenUp).getStatus(), Code.OK, "");
+        assertThat(rig.remoting(new GetMaxOffset("%DLQ%workers", 0, true)).ext().get("offset"))
+                .isEqualTo("1");
+    }
+
+    /** The application of a simple consumer sees the status, so it learns that the message comes again. */
+    @ParameterizedTest
+    @CsvSource({"PYTHON,true,OK", "PYTHON,false,INVALID_RECEIPT_HANDLE", "JAVA,true,INVALID_RECEIPT_HANDLE"})
+    void onlyPythonsPushConsumerIsSparedARefusedHandle(String language, boolean isPush, Code expected) {
+        Channel client = connect("client", language);
+        send(client, message("m"));
+        String handle = receive(client, receiveRequest(60_000, LONG).setAutoRenew(isPush))
+                .handle();
+        clock.skip(61_000);
+        assertThat(receive(connect("other", "JAVA"), receiveRequest(LONG, LONG)).bodies())
+                .containsExactly("m");
+
+        ChangeInvisibleDurationRequest retry = ChangeInvisibleDurationRequest.newBuilder()
+                .setGroup(GROUP)
+                .setTopic(TOPIC)
+                .setReceiptHandle(handle)
+                .build();
+
+        assertStatus(ack(client, handle).getStatus(), expected, "");
+        assertStatus(stub(client).changeInvisibleDuration(retry).getStatus(), expected, "");
+        assertThat(rig.metric("pharos_pop_unacknowledged_messages")).isOne();
+    }
+
+    /** A simple consumer asks for its topics in turn, and Python's push consumer has too few threads for all at once. */
+    @ParameterizedTest
+    @CsvSource({"JAVA,SIMPLE_CONSUMER", "PYTHON,PUSH_CONSUMER"})
+    void aWaitEndsWhenAnotherTopicOfTheClientHasAMessage(String language, ClientType type) throws Exception {
+        rig.createTopic("Refunds", Map.of());
+        Channel client = connect("client", language);
+        Exchange<TelemetryCommand, TelemetryCommand> stream = telemetry(client);
+        TelemetryCommand.Builder settings = GrpcRig.settings(type).toBuilder();
+        settings.getSettingsBuilder()
+                .getSubscriptionBuilder()
+                .addSubscriptionsBuilder()
+                .setTopic(resource("Refunds"));
+        stream.call.sendMessage(settings.build());
+        stream.next();
+        ReceiveMessageRequest.Builder request =
+                receiveRequest(LONG, LONG).setAutoRenew(type == ClientType.PUSH_CONSUMER);
+        CompletableFuture<Received> idle =
+                CompletableFuture.supplyAsync(() -> receive(client, request), task -> new Thread(task).start());
+        await().until(() -> rig.metric("pharos_held_pops") == 2);
+        assertThat(idle).isNotDone();
+
+        send(client, message("refund").setTopic(resource("Refunds")));
+
+        // The receive itself would wait for a minute.
+        assertStatus(idle.get(50, TimeUnit.SECONDS).status(), Code.MESSAGE_NOT_FOUND, "");
+        request.getMessageQueueBuilder().setTopic(resource("Refunds"));
+        assertThat(receive(client, request).bodies()).containsExactly("refund");
+    }
+}
