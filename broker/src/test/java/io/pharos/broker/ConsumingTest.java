@@ -231,6 +231,51 @@ class ConsumingTest {
         assertThat(nextOffset(pull(second, 500, 0))).isZero();
     }
 
+    @Test
+    void pullConsumerWithItsOwnOffsetsReadsARecreatedTopicBeyondItsOldEnd() throws Exception {
+        recreateTopic();
+
+        assertThat(BrokerRig.bodies(ownPull(first, 11))).containsExactly("new11");
+    }
+
+    @Test
+    void pullConsumerThatReturnsWithItsOffsetAfterABreakIsServed() throws Exception {
+        recreateTopic();
+
+        assertThat(nextOffset(ownPull(first, 10))).isZero();
+        assertThat(BrokerRig.bodies(ownPull(second, 10)))
+                .as("in another process")
+                .containsExactly("new10", "new11");
+        assertThat(BrokerRig.bodies(ownPull(first, 10))).hasSize(2);
+    }
+
+    @Test
+    void pullConsumerWhoseGroupKeepsOffsetsIsCorrectedOnEachConnection() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        recreateTopic();
+        assertThat(commit(second, 1)).isZero();
+
+        assertThat(nextOffset(ownPull(first, 10))).isEqualTo(1);
+        join(second, "a", "CONSUME_ACTIVELY");
+        assertThat(nextOffset(ownPull(second, 10)))
+                .as("the first response may have been lost")
+                .isEqualTo(1);
+        assertThat(BrokerRig.bodies(ownPull(second, 10))).hasSize(2);
+    }
+
+    @Test
+    void pullConsumerThatReturnsWithItsOffsetAfterAResetIsServed() throws Exception {
+        join(first, "a", "CONSUME_ACTIVELY");
+        resetToStart();
+
+        assertThat(nextOffset(ownPull(first, 8))).isZero();
+        assertThat(BrokerRig.bodies(ownPull(second, 8))).containsExactly("m8", "m9");
+    }
+
+    private Command ownPull(BrokerRig client, long offset) throws Exception {
+        return client.ask(broker, AccessRig.pull(name, name, offset, 0));
+    }
+
     private static long nextOffset(Command moved) {
         assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
         return PullMessage.Answer.from(moved.ext()).nextOffset();

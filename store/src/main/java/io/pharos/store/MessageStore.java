@@ -79,7 +79,7 @@ public final class MessageStore implements AutoCloseable {
                 truncation,
                 reader.corruptRecords(),
                 settings,
-                parts.directory().crashed());
+                parts.directory());
     }
 
     /** Opens a store with Apache RocketMQ's default {@link RetentionSettings}. */

@@ -3,6 +3,8 @@ package io.pharos.store;
 import io.pharos.base.FileOps;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.file.IntactMark;
+import io.pharos.store.internal.file.StoreDirectory;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.LogScanner;
 import io.pharos.store.internal.log.RawBatch;
@@ -41,6 +43,9 @@ final class StoreReplica implements ReplicaLog {
     private final Fillers fillers;
     private final DelayLevels delays;
     private final boolean crashed;
+    private final IntactMark intact;
+    private final boolean syncFlush;
+    private volatile boolean survivedCrash;
     private volatile long firstCorrupt;
     private @Nullable Path corruptionFile;
 
@@ -52,7 +57,7 @@ final class StoreReplica implements ReplicaLog {
             Truncation truncation,
             CorruptRecords corrupt,
             StoreSettings settings,
-            boolean crashed) {
+            StoreDirectory directory) {
         delays = settings.delays();
         fillers = new Fillers(settings.root().resolve("damaged"), delays);
         this.corrupt = corrupt;
@@ -63,7 +68,11 @@ final class StoreReplica implements ReplicaLog {
         this.flusher = flusher;
         this.retention = retention;
         this.truncation = truncation;
-        this.crashed = crashed;
+        crashed = directory.crashed();
+        intact = directory.intact();
+        syncFlush = settings.syncFlush();
+        survivedCrash = intact.proves(log.end());
+        writer.tracker().onAdvance(() -> intact.advance(writer.tracker().stored()));
     }
 
     /** Recovery replaces a corrupt range only once, so a replica keeps its offset until it has dealt with it. */
@@ -132,6 +141,27 @@ final class StoreReplica implements ReplicaLog {
     @Override
     public boolean crashed() {
         return crashed;
+    }
+
+    @Override
+    public boolean survivedCrash() {
+        return survivedCrash && firstCorrupt < 0;
+    }
+
+    @Override
+    public boolean isMarkedIntact() {
+        return intact.isSet();
+    }
+
+    @Override
+    public void markIntact() {
+        intact.set(stored(), syncFlush);
+    }
+
+    @Override
+    public void unmarkIntact() {
+        survivedCrash = false;
+        intact.clear();
     }
 
     @Override
@@ -245,6 +275,9 @@ final class StoreReplica implements ReplicaLog {
 
     @Override
     public void truncate(long offset) throws IOException {
+        if (offset < log.end()) {
+            unmarkIntact();
+        }
         truncation.truncate(offset);
         corrupt.forgetFrom(offset);
         if (offset <= firstCorrupt) {
@@ -309,6 +342,7 @@ final class StoreReplica implements ReplicaLog {
 
     @Override
     public void clear() throws IOException {
+        unmarkIntact();
         truncation.clear(retention::displaceLog);
         corrupt.forgetFrom(0);
         acceptCorruption();

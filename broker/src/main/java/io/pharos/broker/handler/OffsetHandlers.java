@@ -191,9 +191,7 @@ public final class OffsetHandlers {
     private Reply update(UpdateConsumerOffset request, Caller caller, Exchange exchange) {
         try {
             // Clients repeat their commits one-way. One that waits for the response is the application's own.
-            boolean isStale = exchange.command().isOneWay()
-                    && offsets.positions().staleCommits().isStale(caller, request.commitOffset());
-            Reply reply = isStale ? Reply.OK : commit(request, caller);
+            Reply reply = commit(request, caller, exchange.command().isOneWay());
             // A consumer whose buffer is full does not pull, but still commits its offset.
             clients.asked(
                     request.consumerGroup(),
@@ -216,7 +214,7 @@ public final class OffsetHandlers {
         }
     }
 
-    private Reply commit(UpdateConsumerOffset request, Caller caller) {
+    private Reply commit(UpdateConsumerOffset request, Caller caller, boolean isPeriodic) {
         if (!directory.hasGroup(request.consumerGroup())) {
             throw new RequestFailed(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
@@ -232,7 +230,7 @@ public final class OffsetHandlers {
                         new QueueName(caller.topic(), caller.queueId()),
                         caller.connection().id(),
                         request.commitOffset());
-        return switch (offsets.positions().commit(caller, request.commitOffset(), isContinuation)) {
+        return switch (offsets.positions().commit(caller, request.commitOffset(), isContinuation, isPeriodic)) {
             case STORED, UNCHANGED -> Reply.OK;
             case OVERTAKEN ->
                 Reply.failed(

@@ -3,6 +3,7 @@ package io.pharos.broker.offset;
 import io.pharos.base.Clock;
 import io.pharos.broker.position.internal.Break;
 import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.Caller.Client;
 import io.pharos.broker.position.internal.CommitResult;
 import io.pharos.broker.position.internal.Decisions;
 import io.pharos.broker.position.internal.Decisions.Claim;
@@ -17,7 +18,9 @@ import io.pharos.broker.position.internal.StartingGroups;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
+import io.pharos.remoting.LogLimiter;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,7 +42,7 @@ final class GroupPositions implements Positions {
     private final QueueBounds bounds;
     private final QueueEnds ends;
     private final Clock clock;
-    private boolean wasFull;
+    private final LogLimiter logLimiter;
 
     GroupPositions(Offsets offsets, ProgressTable table, OffsetQuota quota, QueueBounds bounds, Clock clock) {
         this.offsets = offsets;
@@ -47,6 +50,7 @@ final class GroupPositions implements Positions {
         this.quota = quota;
         this.bounds = bounds;
         this.clock = clock;
+        logLimiter = new LogLimiter(clock, "redirects", Duration.ofSeconds(10), 20);
         // Without a commit log, the only break is the start.
         ends = bounds instanceof QueueEnds inLog ? inLog : (topic, queueId, at) -> bounds.endAtStart(topic, queueId);
         generations = new Generations(ends, clock, offsets::logHistory);
@@ -65,30 +69,64 @@ final class GroupPositions implements Positions {
 
     @Override
     public boolean mayBlock(Caller caller, long offset) {
-        return Generations.mayBlock(generations.evidence(caller), offset);
+        return Generations.mayBlock(evidenceForPull(identified(caller), offset), offset);
+    }
+
+    /** An application whose group has no offset keeps its own. They outlive its client id, so the group identifies it. */
+    private Caller identified(Caller caller) {
+        return hasOwnOffsets(caller) ? caller.withClientId("") : caller;
+    }
+
+    private boolean hasOwnOffsets(Caller caller) {
+        return caller.client() == Client.APPLICATION
+                && caller.kind() == Caller.Kind.POLL
+                && offsets.find(caller.group(), caller.topic(), caller.queueId())
+                        .isEmpty();
+    }
+
+    private Evidence evidenceForPull(Caller caller, long offset) {
+        // The queues of a slave may still be shorter than those that the caller has read.
+        boolean isAfterEnd = offsets.isMaster() && offset > bounds.maxOffset(caller.topic(), caller.queueId());
+        return isAfterEnd ? generations.evidenceAfterEnd(caller, offset) : generations.evidence(caller, offset);
     }
 
     @Override
-    public @Nullable Redirect pull(Caller caller, long offset, boolean isContinuation) {
+    public @Nullable Redirect pull(Caller sender, long offset, boolean isContinuation, Decisions.Buffer buffer) {
+        Caller caller = identified(sender);
         // Read first, so that a break in between leaves the caller in doubt.
         String generation = generation(caller.topic());
-        Evidence evidence = generations.evidence(caller);
+        Evidence evidence = evidenceForPull(caller, offset);
         long validTo = evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
-        if (offset > bounds.maxOffset(caller.topic(), caller.queueId())
-                && offsets.isMaster()
-                && generations.mayHaveReadLostStore(caller)) {
-            validTo = 0;
-        }
-        Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
+        Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation, buffer);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (redirect != null) {
-            return generations.redirected(caller, generation, offset, redirect);
+            // The response may be lost with the connection, so a member that relies on its group is checked again.
+            generations.redirected(
+                    hasOwnOffsets(caller) ? caller : caller.withClientId(null), generation, offset, redirect);
+            if (redirect.crossesBreak()) {
+                staleCommits.movedFrom(caller, offset);
+            }
+            return redirect;
         }
+        generations.takeRedirect(caller).ifPresent(target -> reportIfIgnored(caller, offset, target));
         // The doubt about its commits ends with the connection, so its next connection must be checked again.
         boolean isUnsettled = caller.kind() == Caller.Kind.LITE_PULL && staleCommits.hasOldOffsets(caller);
         generations.served(
-                isUnsettled ? caller.withoutClientId() : caller, generation, Math.max(offset, evidence.received()));
+                isUnsettled ? caller.withClientId(null) : caller, generation, Math.max(offset, evidence.received()));
         return null;
+    }
+
+    private void reportIfIgnored(Caller caller, long offset, long target) {
+        if (offset != target && logLimiter.allows()) {
+            LOG.warn(
+                    "consumer ignored a redirect and is served at its own offset group=[{}] topic=[{}] queue=[{}] offset=[{}] redirect=[{}] peer=[{}]",
+                    Quoted.bounded(caller.group()),
+                    Quoted.bounded(caller.topic()),
+                    caller.queueId(),
+                    offset,
+                    target,
+                    Quoted.bounded(caller.connection().peer()));
+        }
     }
 
     private @Nullable Redirect pull(GroupTopic key, int queueId, Claim claim) {
@@ -114,35 +152,23 @@ final class GroupPositions implements Positions {
     }
 
     @Override
-    public StaleCommits staleCommits() {
-        return staleCommits;
-    }
-
-    @Override
-    public void pollerMovedFrom(Caller caller, long offset) {
-        staleCommits.movedFrom(caller, offset);
-        generations.keepsOffset(caller, generation(caller.topic()), offset);
-    }
-
-    @Override
-    public void followReset(String group, String topic, int queueId) {
-        GroupTopic key = new GroupTopic(group, topic);
-        long target = table.position(key, queueId).offset();
-        var unused = pull(key, queueId, new Claim(Caller.Kind.PUSH, target, Long.MAX_VALUE, false, false));
-    }
-
-    @Override
-    public CommitResult commit(Caller caller, long offset, boolean isContinuation) {
-        long validTo = generations.validTo(caller, generations.evidence(caller), offset);
-        Claim claim = new Claim(caller.kind(), offset, validTo, caller.generation() != null, isContinuation);
-        if (offset > validTo) {
-            staleCommits.rejected(caller, offset);
-        }
+    public CommitResult commit(Caller caller, long offset, boolean isContinuation, boolean isPeriodic) {
+        long validTo =
+                isPeriodic && staleCommits.isStale(caller, offset) ? offset - 1 : validToForCommit(caller, offset);
+        Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation);
         CommitResult result = commit(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (result == CommitResult.STORED || result == CommitResult.UNCHANGED) {
             offsets.movePops(caller.group(), caller.topic(), caller.queueId(), offset);
         }
         return result;
+    }
+
+    private long validToForCommit(Caller caller, long offset) {
+        long validTo = generations.validTo(caller, generations.evidence(caller, offset), offset);
+        if (offset > validTo) {
+            staleCommits.rejected(caller, offset);
+        }
+        return validTo;
     }
 
     CommitResult commit(GroupTopic key, int queueId, Claim claim) {
@@ -178,7 +204,7 @@ final class GroupPositions implements Positions {
         Position position = table.position(key, queueId);
         long intactTo =
                 generations.intactTo(key.topic(), queueId, generations.history().of(key.topic()));
-        Claim claim = new Claim(Caller.Kind.PUSH, offset, Math.max(intactTo, position.pulled()), false, false);
+        Claim claim = new Claim(Caller.Kind.PUSH, Client.LIBRARY, offset, Math.max(intactTo, position.pulled()), false);
         Redirect redirect =
                 Decisions.pull(position, claim, Long.MAX_VALUE).result().orElse(null);
         if (redirect != null && !position.isResetPending() && bounds.exists(key.topic(), queueId)) {
@@ -196,7 +222,17 @@ final class GroupPositions implements Positions {
     }
 
     void topicDeleted(String topic, long logOffset) {
-        generations.history().deleted(topic, logOffset, clock.wallMillis());
+        // Only a master is sure to apply a deletion before the queues go.
+        int queues = offsets.isMaster() ? ends.queueIdLimit(topic) : -1;
+        generations.deleted(topic, logOffset, queues, queueId -> endOrUnknown(topic, queueId));
+    }
+
+    private long endOrUnknown(String topic, int queueId) {
+        try {
+            return bounds.maxOffset(topic, queueId);
+        } catch (UncheckedIOException unreadable) {
+            return Long.MAX_VALUE;
+        }
     }
 
     /** Moves the offsets of lost messages back to their queue's end at a log offset, and returns the changed entries. */
@@ -242,10 +278,6 @@ final class GroupPositions implements Positions {
     synchronized void maintain() {
         generations.history().renewDeletions(topic -> bounds.exists(topic, 0), clock.wallMillis());
         staleCommits.expire();
-        boolean isFull = !generations.expire();
-        if (isFull && !wasFull) {
-            LOG.warn("too many connections read queues after a break, further consumers are not moved back");
-        }
-        wasFull = isFull;
+        generations.expire();
     }
 }

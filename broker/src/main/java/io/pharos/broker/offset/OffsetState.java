@@ -55,7 +55,7 @@ final class OffsetState implements ReplicatedOffsets {
 
     private static final String HISTORY_FILE = "offsets-history";
 
-    /** A line in the snapshot of a broker that has not been the master since it started. */
+    /** A line in the snapshot of a slave or a copy that has not been the master since it started. */
     private static final String FOLLOWER = "follower";
 
     /** Starts the line of a snapshot that has the {@link OffsetFile#stamp}, by which a copied directory is recognized. */
@@ -77,6 +77,10 @@ final class OffsetState implements ReplicatedOffsets {
     private final Queue<String> unloggedHistory = new ConcurrentLinkedQueue<>();
 
     private volatile boolean isHistoryDue;
+
+    /** Whether this master has yet to mark its log as intact. A crash before its break is logged must count as a loss. */
+    private volatile boolean isMarkDue;
+
     private volatile boolean master;
     private volatile boolean hasLed;
 
@@ -97,7 +101,7 @@ final class OffsetState implements ReplicatedOffsets {
     }
 
     private Cause causeAtStartup() {
-        if (isCopy || log.hasCrashed()) {
+        if (isCopy || (log.hasCrashed() && !log.hasSurvivedCrash())) {
             return Cause.LOSS;
         }
         return log.isEmpty() ? Cause.NEW_STORE : Cause.RESTART;
@@ -112,6 +116,9 @@ final class OffsetState implements ReplicatedOffsets {
     public void setLogComplete(boolean isComplete) {
         Cause cause = causeAtStartup() == Cause.NEW_STORE ? Cause.NEW_STORE : Cause.LOSS;
         nextBreak = () -> isComplete ? Optional.empty() : Optional.of(cause);
+        if (!isComplete) {
+            log.setIntact(false);
+        }
     }
 
     @Override
@@ -127,6 +134,7 @@ final class OffsetState implements ReplicatedOffsets {
         });
         master = true;
         hasLed = true;
+        isMarkDue = true;
         if (!rewound.isEmpty()) {
             offsets.applied();
         }
@@ -142,6 +150,8 @@ final class OffsetState implements ReplicatedOffsets {
         Break start = newStore.getAndSet(null);
         if (start != null) {
             addBreak(Cause.LOSS, start.logOffset());
+            log.setIntact(false);
+            isMarkDue = true;
         }
     }
 
@@ -154,6 +164,7 @@ final class OffsetState implements ReplicatedOffsets {
     @Override
     public void stop() {
         master = false;
+        isMarkDue = false;
         newStore.set(null);
         isHistoryDue = false;
         unloggedHistory.clear();
@@ -192,7 +203,7 @@ final class OffsetState implements ReplicatedOffsets {
     }
 
     boolean hasUnloggedHistory() {
-        return isHistoryDue;
+        return isHistoryDue || isMarkDue;
     }
 
     @Override
@@ -218,8 +229,20 @@ final class OffsetState implements ReplicatedOffsets {
         long end = log.end();
         if (appended) {
             keys.forEach(key -> unconfirmed.put(key, end));
+            markIfDue();
         }
         return appended;
+    }
+
+    private void markIfDue() {
+        if (isMarkDue && (unloggedHistory.isEmpty() || newStore.get() != null)) {
+            isMarkDue = false;
+            CompletableFuture<Void> unused = log.applied().thenRun(() -> {
+                if (master && !isMarkDue) {
+                    log.setIntact(true);
+                }
+            });
+        }
     }
 
     private synchronized boolean appendHistory() {
@@ -343,15 +366,16 @@ final class OffsetState implements ReplicatedOffsets {
         List<String> lines =
                 StandardCharsets.UTF_8.decode(in.rest()).toString().lines().toList();
         String stamp = STAMP + offsets.fileStamp();
-        isCopy = lines.contains(FOLLOWER)
-                || lines.stream().anyMatch(line -> line.startsWith(STAMP) && !line.equals(stamp));
+        boolean isChanged = lines.stream().anyMatch(line -> line.startsWith(STAMP) && !line.equals(stamp));
+        // A kill can also fall between the writes of the file and of this snapshot.
+        isCopy = lines.contains(FOLLOWER) || (isChanged && !log.hasSurvivedCrash());
         positions.generations.replace(lines);
     }
 
     @Override
     public Snapshot snapshot() {
         List<String> lines = new ArrayList<>(positions.generations.lines());
-        if (!hasLed) {
+        if (!hasLed && (isCopy || !log.isWritable())) {
             lines.add(FOLLOWER);
         }
         return () -> {
@@ -414,7 +438,7 @@ final class OffsetState implements ReplicatedOffsets {
     @Override
     public boolean topicDeleted(String topic, long offset) {
         positions.topicDeleted(topic, offset);
-        if (!master && table.removeTopic(topic)) {
+        if (table.removeTopic(topic)) {
             offsets.applied();
         }
         return true;

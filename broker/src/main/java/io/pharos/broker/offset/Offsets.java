@@ -220,7 +220,7 @@ public final class Offsets {
      * @throws RequestFailed as {@link #commit(String, String, int, long)}
      */
     public Commit commit(String group, String topic, int queueId, long offset, boolean mayRewind) {
-        Claim claim = new Claim(Caller.Kind.POLL, offset, Long.MAX_VALUE, false, !mayRewind);
+        Claim claim = new Claim(Caller.Kind.POLL, Caller.Client.LIBRARY, offset, Long.MAX_VALUE, !mayRewind);
         return switch (positions.commit(new GroupTopic(group, topic), queueId, claim)) {
             case STORED -> Commit.TAKEN;
             case UNCHANGED -> Commit.SAME;

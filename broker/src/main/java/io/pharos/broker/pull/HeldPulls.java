@@ -1,6 +1,8 @@
 package io.pharos.broker.pull;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.PullPositions;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.queue.internal.LongPoll;
 import io.pharos.broker.queue.internal.LongPollQuota;
@@ -15,16 +17,13 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
 import io.pharos.store.Found;
 import io.pharos.store.QueueName;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The long polls of pull consumers. Thread-safe. */
@@ -39,22 +38,24 @@ final class HeldPulls {
     private final LongPollQuota quota;
     private final PullReader reader;
     private final PacedReader paced;
-    private final Function<PullMessage, OptionalLong> resets;
+    private final Progress progress;
+    private final PullPositions positions;
     private final Clock clock;
     private final AtomicInteger size = new AtomicInteger();
 
-    /** {@code resets} gives the offset to which a pull's group was reset, unless the pull is there. */
     HeldPulls(
             LongPolls polls,
             LongPollQuota quota,
             PullReader reader,
-            Function<PullMessage, OptionalLong> resets,
+            Progress progress,
+            PullPositions positions,
             Clock clock) {
         this.polls = polls;
         this.quota = quota;
         this.reader = reader;
         paced = new PacedReader(reader, polls.source());
-        this.resets = resets;
+        this.progress = progress;
+        this.positions = positions;
         this.clock = clock;
     }
 
@@ -70,67 +71,53 @@ final class HeldPulls {
 
     /** Holds a pull until there is a message at or after an offset. */
     CompletionStage<Reply> hold(
-            PullMessage request, Connection connection, TagSelection tags, long offset, long deadlineNanos) {
-        Held pull = create(request, connection, tags, offset, deadlineNanos);
+            PullMessage request, Caller caller, TagSelection tags, long offset, long deadlineNanos) {
+        Held pull = create(request, caller, tags, offset, deadlineNanos);
         pull.register();
         return pull.response;
     }
 
     /** Holds a pull that has messages to read until its group's quota allows that. */
-    CompletionStage<Reply> holdForTurn(
-            PullMessage request, Connection connection, TagSelection tags, long deadlineNanos) {
-        Held pull = create(request, connection, tags, request.queueOffset(), deadlineNanos);
+    CompletionStage<Reply> holdForTurn(PullMessage request, Caller caller, TagSelection tags, long deadlineNanos) {
+        Held pull = create(request, caller, tags, request.queueOffset(), deadlineNanos);
         pull.hasBacklog = true;
         pull.wake();
         return pull.response;
     }
 
-    private Held create(
-            PullMessage request, Connection connection, TagSelection tags, long offset, long deadlineNanos) {
-        if (!quota.hasRoomFor(connection.id(), slots(request))) {
+    private Held create(PullMessage request, Caller caller, TagSelection tags, long offset, long deadlineNanos) {
+        if (!quota.hasRoomFor(caller.connection().id(), slots(request))) {
             // An empty response would make the consumer retry at once, in an endless loop.
             throw new RequestFailed(
                     ResponseCode.SYSTEM_BUSY,
                     "too many long polls on this broker, " + size.get()
                             + " of all consumers: no capacity for another one on this connection");
         }
-        return new Held(request, connection, tags, offset, deadlineNanos);
+        return new Held(request, caller, tags, offset, deadlineNanos);
     }
 
     /** A group's offset in a queue was reset. */
     void reset(String group, QueueName queue) {
-        for (Held pull : polls.removeIf(
-                queue, Held.class, held -> held.request.consumerGroup().equals(group))) {
-            if (!pull.followsReset()) {
-                pull.wake();
-            }
-        }
+        polls.removeIf(queue, Held.class, held -> held.request.consumerGroup().equals(group))
+                .forEach(Held::afterReset);
     }
 
-    /**
-     * A topic's queues are gone, so its pulls continue at the start of a new topic of that name.
-     *
-     * @param pullsAgain selects the pulls that are to be sent again instead
-     * @param onMove is notified before a pull is moved
-     */
-    void deleted(
-            String topic, BiPredicate<PullMessage, Connection> pullsAgain, BiConsumer<PullMessage, Connection> onMove) {
+    /** A topic's queues are gone. No pull stays, because it would receive a new topic's messages as those of the old generation. */
+    void deleted(String topic) {
         for (QueueName queue : polls.queues()) {
             if (queue.topic().equals(topic)) {
-                polls.removeIf(queue, Held.class, held -> pullsAgain.test(held.request, held.connection))
-                        .forEach(Held::repeat);
-                for (Held pull : polls.removeIf(queue, Held.class, held -> held.offset > 0)) {
-                    onMove.accept(pull.request, pull.connection);
-                    pull.moveTo(0);
+                for (Held pull : polls.removeIf(queue, Held.class, held -> true)) {
+                    if (!pull.isRedirected()) {
+                        pull.release();
+                    }
                 }
-                // These would receive the new topic's messages as those of the old generation.
-                polls.removeIf(queue, Held.class, held -> true).forEach(Held::release);
             }
         }
     }
 
     private final class Held implements LongPoll {
         private final PullMessage request;
+        private final Caller caller;
         private final Connection connection;
         private final TagSelection tags;
         private final long deadlineNanos;
@@ -149,9 +136,10 @@ final class HeldPulls {
         /** Whether it was ever throttled. It then leaves it to the consumer to continue after filtered messages. */
         private volatile boolean hasBacklog;
 
-        Held(PullMessage request, Connection connection, TagSelection tags, long offset, long deadlineNanos) {
+        Held(PullMessage request, Caller caller, TagSelection tags, long offset, long deadlineNanos) {
             this.request = request;
-            this.connection = connection;
+            this.caller = caller;
+            connection = caller.connection();
             this.tags = tags;
             this.offset = offset;
             this.deadlineNanos = deadlineNanos;
@@ -163,8 +151,10 @@ final class HeldPulls {
             quota.acquire(connection.id(), slots(request));
             polls.add(queue, this);
             // An event between the read and the registration has not woken this pull.
-            if ((polls.isReleased() || resets.apply(request).isPresent()) && polls.remove(queue, this)) {
+            if (polls.isReleased() && polls.remove(queue, this)) {
                 release();
+            } else if (isResetPending() && polls.remove(queue, this)) {
+                afterReset();
             } else if ((throttled ? hasTurn : reader.maxOffset(request) != offset) && polls.remove(queue, this)) {
                 wake();
             }
@@ -218,7 +208,7 @@ final class HeldPulls {
 
         @Override
         public void release() {
-            if (followsReset()) {
+            if (isResetPending() && isRedirected()) {
                 return;
             }
             ReadPermit permit = permit();
@@ -260,29 +250,28 @@ final class HeldPulls {
             response.complete(reader.reply(request, connection, result));
         }
 
-        /** Sends the consumer to where its group was reset; false if there is no such reset. */
-        boolean followsReset() {
-            OptionalLong reset = resets.apply(request);
-            reset.ifPresent(this::moveTo);
-            return reset.isPresent();
+        private boolean isResetPending() {
+            return progress.findReset(caller.group(), caller.topic(), caller.queueId())
+                    .isPresent();
         }
 
-        void moveTo(long target) {
-            respondWith(() -> reader.moved(request, target));
+        void afterReset() {
+            if (!isResetPending() || !isRedirected()) {
+                wake();
+            }
         }
 
-        /** Makes the consumer send the same pull again. */
-        void repeat() {
-            Redirect same = new Redirect(request.queueOffset(), Redirect.Reason.MESSAGES_LOST, false);
-            respondWith(() -> reader.redirected(request, connection, same));
-        }
-
-        private void respondWith(Supplier<Reply> reply) {
+        /** Has the pull decided again, and returns whether that has ended it. */
+        boolean isRedirected() {
             try {
-                response.complete(reply.get());
-            } catch (RequestFailed failure) {
+                Redirect redirect = positions.decideAgain(request, caller);
+                if (redirect != null) {
+                    response.complete(reader.redirected(request, connection, redirect));
+                }
+            } catch (RequestFailed | UncheckedIOException failure) {
                 response.completeExceptionally(failure);
             }
+            return response.isDone();
         }
 
         /** Never blocks, because the thread may be a producer's. */

@@ -18,26 +18,37 @@ record ProgressAdapter(Progress progress, PullReader reader) implements PullPosi
         int queueId = caller.queueId();
         long offset = pull.queueOffset();
         long connectionId = caller.connection().id();
-        boolean isPush = caller.kind() == Caller.Kind.PUSH;
-        if (isPush) {
+        if (caller.kind() == Caller.Kind.PUSH) {
             progress.resume(group, topic, queueId, offset);
         }
         if (pull.has(PullMessage.COMMIT)) {
             progress.commit(group, topic, queueId, pull.commitOffset(), connectionId);
         }
+        return decide(pull, caller, progress.isStale(group, topic, queueId, offset, connectionId));
+    }
+
+    @Override
+    public @Nullable Redirect decideAgain(PullMessage pull, Caller caller) {
+        return decide(pull, caller, false);
+    }
+
+    private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale) {
+        String group = caller.group();
+        String topic = caller.topic();
+        int queueId = caller.queueId();
+        long offset = pull.queueOffset();
         OptionalLong reset = progress.findReset(group, topic, queueId);
         Position position = reset.isPresent()
                 ? Position.resetTo(reset.getAsLong())
                 : Position.at(progress.find(group, topic, queueId).orElse(Position.NO_OFFSET));
-        boolean isStale = progress.isStale(group, topic, queueId, offset, connectionId);
         var step = Decisions.pull(
                 position,
-                new Decisions.Claim(caller.kind(), offset, Long.MAX_VALUE, false, isStale),
+                new Decisions.Claim(caller.kind(), Caller.Client.LIBRARY, offset, Long.MAX_VALUE, isStale),
                 reader.maxOffset(pull));
         if (reset.isPresent() && !step.position().isResetPending()) {
             progress.endReset(group, topic, queueId);
         }
-        if (!isPush && step.result().isEmpty()) {
+        if (caller.kind() != Caller.Kind.PUSH && step.result().isEmpty()) {
             progress.seek(group, topic, queueId, offset);
         }
         return step.result().orElse(null);

@@ -163,10 +163,6 @@ final class PullReader {
                 && !found.buffers().stream().allMatch(ByteBuffer::isDirect);
     }
 
-    Reply moved(PullMessage request, long offset) {
-        return at(request, offset, ResponseCode.PULL_OFFSET_MOVED, "OFFSET_RESET");
-    }
-
     Reply redirected(PullMessage request, Connection connection, Redirect redirect) {
         long offset = redirect.offset();
         if (redirect.reason() == Redirect.Reason.CONSUMED_MEANWHILE) {

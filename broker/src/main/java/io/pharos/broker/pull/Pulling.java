@@ -23,7 +23,6 @@ import io.pharos.store.ArrivalListener;
 import io.pharos.store.MessageStore;
 import io.pharos.store.QueueName;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -128,7 +127,7 @@ public final class Pulling implements ArrivalListener {
         reader = new PullReader(polls.source(), progress, observer, filters, disk, clock);
         positions = progress instanceof PullPositions own ? own : new ProgressAdapter(progress, reader);
         paced = new PacedReader(reader, polls.source());
-        held = new HeldPulls(polls, quota, reader, this::pendingReset, clock);
+        held = new HeldPulls(polls, quota, reader, progress, positions, clock);
         early = new EarlyPulls(quota);
     }
 
@@ -275,14 +274,31 @@ public final class Pulling implements ArrivalListener {
             PullGroups.@Nullable Subscribed subscribed,
             @Nullable String generation) {
         String group = request.consumerGroup();
+        Caller.Kind kind = kindOf(request, subscribed);
         return new Caller(
-                kindOf(request, subscribed),
+                kind,
+                generation == null ? apacheClientOf(request, connection, kind) : Caller.Client.PHAROS,
                 connection,
                 positions.clientId(group, connection.id()),
                 generation,
                 group,
                 request.topic(),
                 request.queueId());
+    }
+
+    private Caller.Client apacheClientOf(PullMessage request, Connection connection, Caller.Kind kind) {
+        return switch (kind) {
+            case PUSH, LITE_PULL -> Caller.Client.LIBRARY;
+            case POLL, TOOL -> Caller.Client.APPLICATION;
+            case BROADCAST ->
+                isLitePull(request)
+                        ? Caller.Client.LIBRARY_WITH_FIXED_FILE
+                        : positions.broadcastingClient(request.consumerGroup(), connection.id());
+        };
+    }
+
+    private static boolean isLitePull(PullMessage request) {
+        return request.lite() || request.has(LITE_PULL_FLAG);
     }
 
     private static Caller.Kind kindOf(PullMessage request, PullGroups.@Nullable Subscribed subscribed) {
@@ -293,46 +309,54 @@ public final class Pulling implements ArrivalListener {
         } else if (subscribed != null && subscribed.broadcasting()) {
             return Caller.Kind.BROADCAST;
         }
-        return request.lite() || request.has(LITE_PULL_FLAG) ? Caller.Kind.LITE_PULL : Caller.Kind.POLL;
+        return isLitePull(request) ? Caller.Kind.LITE_PULL : Caller.Kind.POLL;
     }
 
     private CompletionStage<Reply> decide(PullMessage request, Caller caller, TagSelection tags) {
         Redirect redirect = positions.decide(request, caller);
-        return redirect == null
-                ? read(request, caller.connection(), tags)
+        CompletionStage<Reply> reply = redirect == null
+                ? read(request, caller, tags)
                 : CompletableFuture.completedFuture(reader.redirected(request, caller.connection(), redirect));
+        return caller.client() == Caller.Client.LIBRARY_WITH_FIXED_FILE
+                ? reply.thenApply(Pulling::keepingBuffer)
+                : reply;
     }
 
-    private CompletionStage<Reply> read(PullMessage request, Connection connection, TagSelection tags) {
+    /** Turns any redirect into the kind that a consumer follows without reading its stored offset again. */
+    private static Reply keepingBuffer(Reply reply) {
+        return reply.code() == ResponseCode.PULL_OFFSET_MOVED
+                ? new Reply(ResponseCode.PULL_RETRY_IMMEDIATELY, reply.remark(), reply.ext(), reply.body())
+                : reply;
+    }
+
+    private CompletionStage<Reply> read(PullMessage request, Caller caller, TagSelection tags) {
         ReadPacer pacer = polls.limits().pacer(request.consumerGroup(), PacedReader.queueOf(request), () -> {});
         return pacer == null
-                ? read(request, connection, tags, ReadPermit.UNLIMITED)
-                : readPaced(request, connection, tags, pacer);
+                ? read(request, caller, tags, ReadPermit.UNLIMITED)
+                : readPaced(request, caller, tags, pacer);
     }
 
-    private CompletionStage<Reply> readPaced(
-            PullMessage request, Connection connection, TagSelection tags, ReadPacer pacer) {
+    private CompletionStage<Reply> readPaced(PullMessage request, Caller caller, TagSelection tags, ReadPacer pacer) {
         ReadPermit permit = paced.permit(pacer, request, request.queueOffset());
         if (permit != null) {
-            return read(request, connection, tags, permit);
+            return read(request, caller, tags, permit);
         }
         pacer.cancel();
         long holdMillis = holdMillis(request);
-        return held.holdForTurn(
-                request, connection, tags, deadline(holdMillis > 0 ? holdMillis : pacer.maxDelayMillis()));
+        return held.holdForTurn(request, caller, tags, deadline(holdMillis > 0 ? holdMillis : pacer.maxDelayMillis()));
     }
 
-    private CompletionStage<Reply> read(
-            PullMessage request, Connection connection, TagSelection tags, ReadPermit permit) {
+    private CompletionStage<Reply> read(PullMessage request, Caller caller, TagSelection tags, ReadPermit permit) {
+        Connection connection = caller.connection();
         ReadResult result = paced.readNow(request, request.queueOffset(), tags, permit);
         return result != null
-                ? respond(request, connection, tags, result)
+                ? respond(request, caller, tags, result)
                 : offload(
                         reader.executorFor(tags),
                         request,
                         connection,
                         () -> paced.read(request, request.queueOffset(), tags, permit)
-                                .thenCompose(read -> respond(request, connection, tags, read))
+                                .thenCompose(read -> respond(request, caller, tags, read))
                                 .whenComplete((reply, failure) -> {
                                     if (failure != null && failure.getCause() instanceof RequestFailed refusal) {
                                         recordRefusal(request, connection, refusal);
@@ -340,37 +364,14 @@ public final class Pulling implements ArrivalListener {
                                 }));
     }
 
-    /** Returns the target of a reset that a waiting pull has missed. A pull that waits at the target follows the reset. */
-    private OptionalLong pendingReset(PullMessage request) {
-        OptionalLong reset = progress.findReset(request.consumerGroup(), request.topic(), request.queueId());
-        if (reset.isPresent() && reset.getAsLong() == request.queueOffset()) {
-            progress.endReset(request.consumerGroup(), request.topic(), request.queueId());
-            return OptionalLong.empty();
-        }
-        return reset;
-    }
-
     /** A group's offsets in queues of a topic were reset. Its waiting pulls are notified. */
     public void reset(String group, String topic, Set<Integer> queueIds) {
         queueIds.forEach(queueId -> held.reset(group, new QueueName(topic, queueId)));
     }
 
-    /**
-     * A topic's queues are gone. Its waiting pulls are sent to the start of a new topic of that name. Apache RocketMQ's
-     * broadcasting consumers may not follow that, so they pull again and are moved back by their position.
-     */
+    /** A topic's queues are gone. Its waiting pulls are sent to the start of a new topic of that name. */
     public void deleted(String topic) {
-        held.deleted(
-                topic,
-                (pull, connection) -> !pull.has(PullMessage.BULK)
-                        && kindOf(pull, rules.subscribed(pull, connection)) == Caller.Kind.BROADCAST,
-                (pull, connection) -> {
-                    if (!pull.has(PullMessage.BULK)) {
-                        positions.movedByDeletion(
-                                callerOf(pull, connection, rules.subscribed(pull, connection), null),
-                                pull.queueOffset());
-                    }
-                });
+        held.deleted(topic);
     }
 
     /**
@@ -398,14 +399,13 @@ public final class Pulling implements ArrivalListener {
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<Reply> respond(
-            PullMessage request, Connection connection, TagSelection tags, ReadResult result) {
+    private CompletionStage<Reply> respond(PullMessage request, Caller caller, TagSelection tags, ReadResult result) {
         long holdMillis = holdMillis(request);
         boolean isEmpty =
                 PullReader.responseCode(result.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;
         return isEmpty && holdMillis > 0 && !polls.isReleased()
-                ? held.hold(request, connection, tags, result.next(), deadline(holdMillis))
-                : CompletableFuture.completedFuture(reader.reply(request, connection, result));
+                ? held.hold(request, caller, tags, result.next(), deadline(holdMillis))
+                : CompletableFuture.completedFuture(reader.reply(request, caller.connection(), result));
     }
 
     private long holdMillis(PullMessage request) {

@@ -97,6 +97,20 @@ public final class ChangeLog {
         return store.log().crashed();
     }
 
+    /** Whether that crash is proven to have lost nothing that was readable. */
+    public boolean hasSurvivedCrash() {
+        return store.log().survivedCrash();
+    }
+
+    /** Sets whether the next run may prove that. Blocks. */
+    public void setIntact(boolean isIntact) {
+        if (isIntact) {
+            store.log().markIntact();
+        } else {
+            store.log().unmarkIntact();
+        }
+    }
+
     /** The offset up to which the commit log is confirmed. */
     public long confirmed() {
         return store.log().confirmed();

@@ -283,11 +283,14 @@ public final class Replica implements MirroredReplica {
                 standBy(region);
             } else if (next.masterEpoch() != epoch) {
                 Member before = known == null || recreated ? null : known.member(id);
-                changeRole(next, before != null && before.inSync() && !before.unsure());
+                changeRole(next, before != null && before.inSync() && (!before.unsure() || log.survivedCrash()));
             } else if (mastership != null) {
                 mastership.update(next);
                 alone = next.minInSync() == 1;
             }
+        }
+        if (follower != null && self.inSync() && !self.unsure() && !log.isMarkedIntact()) {
+            context.offload(this::markIntact, done -> {}, why -> {});
         }
         stepDown = answer.stepDown() && next.masterEpoch() == epoch;
         if (stepDown && mastership != null) {
@@ -384,6 +387,11 @@ public final class Replica implements MirroredReplica {
         if (region != null) {
             region.feed().stop();
         }
+    }
+
+    private boolean markIntact() {
+        log.markIntact();
+        return true;
     }
 
     private boolean stopMaster() {

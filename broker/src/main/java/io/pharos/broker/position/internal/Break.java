@@ -20,9 +20,9 @@ public record Break(String generation, Cause cause, long logOffset, long millis)
     public enum Cause {
         /** A master starts with an empty store, which may replace a lost one. If a name server says so, a loss follows. */
         NEW_STORE,
-        /** A master starts after a clean stop. Nothing is lost, unless its volume is an older snapshot. */
+        /** A master starts after a clean stop or a harmless crash. Nothing is lost, unless its volume is an older snapshot. */
         RESTART,
-        /** A crash, a restore, a copied directory, a forced election or a promotion. */
+        /** Any other crash, a restore, a copied directory, a forced election or a promotion. */
         LOSS,
         DELETION
     }

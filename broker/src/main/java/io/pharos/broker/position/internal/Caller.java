@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Caller(
         Kind kind,
+        Client client,
         Connection connection,
         @Nullable String clientId,
         @Nullable String generation,
@@ -18,9 +19,44 @@ public record Caller(
         String topic,
         int queueId) {
 
-    /** The same caller, known only by its connection. */
-    public Caller withoutClientId() {
-        return new Caller(kind, connection, null, generation, group, topic, queueId);
+    /** A caller of which only the generation says what client it is. */
+    public Caller(
+            Kind kind,
+            Connection connection,
+            @Nullable String clientId,
+            @Nullable String generation,
+            String group,
+            String topic,
+            int queueId) {
+        this(
+                kind,
+                generation == null ? Client.LIBRARY : Client.PHAROS,
+                connection,
+                clientId,
+                generation,
+                group,
+                topic,
+                queueId);
+    }
+
+    /** The same caller under another id; with null, it is known only by its connection. */
+    public Caller withClientId(@Nullable String id) {
+        return new Caller(kind, client, connection, id, generation, group, topic, queueId);
+    }
+
+    /** What a caller does with a redirect. */
+    public enum Client {
+        /** Pharos's client follows it, and keeps its unprocessed messages when it is moved back. */
+        PHAROS,
+        /** Apache RocketMQ's library follows it. */
+        LIBRARY,
+        /**
+         * A broadcasting consumer whose library cannot lower the offset in its file. It follows only a redirect that keeps its
+         * buffer. After another one, it reads the file again or starts at the end. Source: {@code LocalFileOffsetStore}.
+         */
+        LIBRARY_WITH_FIXED_FILE,
+        /** The application of a {@code DefaultMQPullConsumer} decides, and may have its offsets from anywhere. */
+        APPLICATION
     }
 
     /** How a caller chooses its offsets. */

@@ -1,5 +1,6 @@
 package io.pharos.broker.position.internal;
 
+import io.pharos.broker.position.internal.Caller.Client;
 import io.pharos.broker.position.internal.Caller.Kind;
 import io.pharos.broker.position.internal.Redirect.Reason;
 import java.util.Optional;
@@ -12,7 +13,9 @@ import java.util.Optional;
  * any            an operator resets the group             ResetPending
  * any            an operator copies offsets               Consuming
  * ResetPending   a pull or pop at the target              Redelivering, or Consuming at the queue's end
+ * ResetPending   the same, with unfinished messages       ResetPending; the push consumer is redirected once
  * ResetPending   a consumer that can seek pulls before    the same; it is redirected only once
+ * ResetPending   an application's own pull, anywhere      the same
  * Redelivering   deliveries reach the queue's former end  Consuming
  * Redelivering   a consumer or a tool seeks ahead         Consuming
  * </pre>
@@ -28,10 +31,23 @@ public final class Decisions {
      * An offset that a caller presents.
      *
      * @param validTo offsets up to this one mean the same to the caller as they do in the queue now
-     * @param sendsGeneration whether the caller is Pharos's client, which keeps its unprocessed messages when it is moved back
      * @param isContinuation whether the offset is known to continue the caller's own deliveries, and so is no rewind
      */
-    public record Claim(Kind kind, long offset, long validTo, boolean sendsGeneration, boolean isContinuation) {}
+    public record Claim(Kind kind, Client client, long offset, long validTo, boolean isContinuation, Buffer buffer) {
+        /** The claim of a caller that has finished all messages before its offset. */
+        public Claim(Kind kind, Client client, long offset, long validTo, boolean isContinuation) {
+            this(kind, client, offset, validTo, isContinuation, Buffer.EMPTY);
+        }
+    }
+
+    /** Whether a consumer still holds messages from before the offset of its pull. */
+    public enum Buffer {
+        EMPTY,
+        /** Its pull commits a lower offset, or none. */
+        UNFINISHED,
+        /** The same, but the pull has waited since. */
+        UNKNOWN
+    }
 
     /** The position after a request, and what the request gets. */
     public record Step<R>(Position position, R result) {}
@@ -41,14 +57,7 @@ public final class Decisions {
         long stored = position.offset();
         long safeTo = claim.kind == Kind.BROADCAST ? claim.validTo : Math.max(claim.validTo, stored);
         if (position.isResetPending()) {
-            if (claim.offset == stored) {
-                return new Step<>(position.followReset(end), Optional.empty());
-            }
-            // The target is repeated until it is followed: a response may be lost, and 4.9 clients wait for 10 s.
-            boolean mayInsist = claim.kind != Kind.PUSH && claim.offset < stored;
-            return new Step<>(
-                    mayInsist ? position.followReset(end) : position,
-                    Optional.of(new Redirect(stored, Reason.OFFSET_RESET, true, claim.offset > safeTo)));
+            return pullAfterReset(position, claim, end, claim.offset > safeTo);
         }
         if (claim.offset > safeTo) {
             return new Step<>(position, Optional.of(moveBack(claim, stored, safeTo)));
@@ -62,12 +71,30 @@ public final class Decisions {
                 isOvertaken ? Optional.of(new Redirect(stored, Reason.CONSUMED_MEANWHILE, false)) : Optional.empty());
     }
 
+    private static Step<Optional<Redirect>> pullAfterReset(
+            Position position, Claim claim, long end, boolean crossesBreak) {
+        long target = position.offset();
+        if (claim.offset == target) {
+            if (claim.kind != Kind.PUSH || claim.buffer == Buffer.EMPTY || position.isResetAnnounced()) {
+                return new Step<>(position.followReset(end), Optional.empty());
+            } else if (claim.buffer == Buffer.UNKNOWN) {
+                // Its next pull shows whether it has anything to drop.
+                return new Step<>(position, Optional.of(new Redirect(target, Reason.OFFSET_RESET, false)));
+            }
+        }
+        // A library gets the target until it follows: a response may be lost, and 4.9 clients wait for 10 s.
+        boolean mayInsist = claim.client == Client.APPLICATION || (claim.kind != Kind.PUSH && claim.offset < target);
+        return new Step<>(
+                mayInsist ? position.followReset(end) : position.announceReset(),
+                Optional.of(new Redirect(target, Reason.OFFSET_RESET, true, crossesBreak)));
+    }
+
     /** Apache RocketMQ's push consumers discard what they have fetched when they are moved, so that must come again. */
     private static Redirect moveBack(Claim claim, long stored, long safeTo) {
-        if (!claim.sendsGeneration && claim.kind == Kind.PUSH && stored != Position.NO_OFFSET) {
+        if (claim.client != Client.PHAROS && claim.kind == Kind.PUSH && stored != Position.NO_OFFSET) {
             return new Redirect(stored, Reason.MESSAGES_LOST, true);
         }
-        boolean needsBuffer = !claim.sendsGeneration && claim.kind == Kind.BROADCAST && safeTo > 0;
+        boolean needsBuffer = claim.client != Client.PHAROS && claim.kind == Kind.BROADCAST && safeTo > 0;
         return new Redirect(safeTo, Reason.MESSAGES_LOST, !needsBuffer);
     }
 

@@ -1,12 +1,15 @@
 package io.pharos.broker.position.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.position.internal.Caller.Client;
 import io.pharos.broker.position.internal.ConnectionCursors.Cursor;
 import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.remoting.Connection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +49,8 @@ public final class Generations {
         return history;
     }
 
-    /** Never blocks. */
-    public Evidence evidence(Caller caller) {
+    /** What is known about a caller that presents an offset. Never blocks. */
+    public Evidence evidence(Caller caller, long offset) {
         String sent = caller.generation();
         if (caller.kind() == Caller.Kind.TOOL || ContinuedPull.DELIBERATE.equals(sent)) {
             return NO_DOUBT;
@@ -58,7 +61,7 @@ public final class Generations {
             return sent.equals(current) ? NO_DOUBT : since(sent, breaks);
         }
         List<Break> doubted = doubted(breaks, caller.kind());
-        if (doubted.isEmpty()) {
+        if (doubted.isEmpty() || cursors.isChecked(caller.connection().id(), current)) {
             return NO_DOUBT;
         }
         // After it was moved back, a broadcasting consumer of 4.9 may forget its offset, and look up the queue's end.
@@ -70,22 +73,54 @@ public final class Generations {
             return new Evidence(List.of(), Math.max(lookedUp, cursor.validTo()), true);
         }
         doubted.retainAll(after(cursor != null ? cursor.generation() : recorded(caller), breaks));
-        // Without a cursor, a consumer would be moved back at every pull.
-        return doubted.isEmpty() || cursors.isFull() ? NO_DOUBT : new Evidence(doubted, lookedUp, false);
+        AbandonedEnds deleted = history.endsAtDeletion(caller.topic());
+        if (deleted != null && !deleted.covers(caller.queueId(), offset)) {
+            doubted.removeIf(event -> event.cause() == Break.Cause.DELETION);
+        }
+        return doubted.isEmpty() ? NO_DOUBT : new Evidence(doubted, lookedUp, false);
     }
 
     /**
-     * Whether an offset after its queue's end shows that the caller has read a store that this one replaces. That is the only
-     * proof where the name servers keep no roster. Only pull consumers and tools choose such an offset themselves.
+     * What is known about a caller whose offset is after its queue's end. A library has that from another history, so a break
+     * has lost messages, even if it seemed harmless or is no longer in doubt. Only applications and tools choose such an offset.
      */
-    public boolean mayHaveReadLostStore(Caller caller) {
+    public Evidence evidenceAfterEnd(Caller caller, long offset) {
         List<Break> breaks = history.of(caller.topic());
-        return caller.generation() == null
-                && caller.kind() != Caller.Kind.POLL
-                && caller.kind() != Caller.Kind.TOOL
-                && breaks.size() == 1
-                && breaks.get(0).cause() == Break.Cause.NEW_STORE
-                && breaks.get(0).isRecent(clock.wallMillis());
+        if (caller.client() == Client.PHAROS
+                || caller.client() == Client.APPLICATION
+                || caller.kind() == Caller.Kind.TOOL) {
+            return evidence(caller, offset);
+        }
+        long now = clock.wallMillis();
+        String current = History.generation(breaks);
+        return new Evidence(
+                breaks.stream()
+                        .filter(event ->
+                                event.isRecent(now) || event.generation().equals(current))
+                        .toList(),
+                0,
+                false);
+    }
+
+    /**
+     * Starts a new generation of a deleted topic.
+     *
+     * @param queues the number of its queues if they can still be read, and otherwise -1
+     */
+    public void deleted(String topic, long logOffset, int queues, IntToLongFunction endOf) {
+        long now = clock.wallMillis();
+        // A consumer may still have a higher offset from before an earlier break.
+        AbandonedEnds earlier = AbandonedEnds.NONE;
+        for (Break event : doubted(history.of(topic), Caller.Kind.POLL)) {
+            earlier = event.cause() == Break.Cause.DELETION ? history.endsAtDeletion(topic) : null;
+        }
+        history.deleted(topic, logOffset, now);
+        if (earlier != null && queues >= 0) {
+            String generation = history.generation(topic);
+            AbandonedEnds reached = earlier.with(queues, endOf);
+            history.setEnds(generation, reached);
+            log.accept(HistoryFormat.line(generation, reached));
+        }
     }
 
     /** The highest offset that a caller has received in the current generation, even if it is no longer doubted. */
@@ -93,7 +128,7 @@ public final class Generations {
         Cursor cursor = cursors.find(caller.connection().id(), key(caller));
         return cursor != null && cursor.generation().equals(history.generation(caller.topic()))
                 ? cursor.validTo()
-                : evidence(caller).received();
+                : evidence(caller, 0).received();
     }
 
     private long lookedUp(Caller caller, String group, String generation) {
@@ -109,33 +144,32 @@ public final class Generations {
         return cursor != null && cursor.generation().equals(generation) ? cursor.validTo() : null;
     }
 
-    /**
-     * Records that a pull at an offset is redirected, and returns the redirect to send.
-     *
-     * <p>Apache RocketMQ's broadcasting consumers keep their offsets in a file. Only a redirect that drops the buffer lowers an
-     * offset there, and 4.9 may then lose it or read the old one again. Such a redirect is therefore not repeated.
-     */
-    public Redirect redirected(Caller caller, String generation, long offset, Redirect redirect) {
+    /** Records that a pull at an offset is redirected. An application that returns with an offset of its own is then served. */
+    public void redirected(Caller caller, String generation, long offset, Redirect redirect) {
         lookedUp(caller.connection(), caller.group(), caller.topic(), caller.queueId(), generation, redirect.offset());
-        if (caller.kind() != Caller.Kind.BROADCAST
-                || caller.generation() != null
-                || redirect.reason() != Redirect.Reason.MESSAGES_LOST) {
-            return redirect;
+        if (caller.client() == Client.APPLICATION) {
+            served(caller, generation, redirect.offset());
+            cursors.remove(caller.connection().id(), targetKey(caller));
+            cursors.raise(
+                    caller.connection(),
+                    targetKey(caller),
+                    new Cursor(generation, redirect.offset(), clock.wallMillis()));
         }
-        boolean dropsBuffer = redirect.dropsBuffer() && abandoned(caller, generation) == null;
-        cursors.raise(
-                caller.connection(),
-                abandonedKey(caller),
-                new Cursor(generation, dropsBuffer ? 0 : offset, clock.wallMillis()));
-        return new Redirect(redirect.offset(), redirect.reason(), dropsBuffer);
+        if (caller.kind() == Caller.Kind.BROADCAST && caller.client() != Client.PHAROS && redirect.crossesBreak()) {
+            boolean lowersFile = redirect.dropsBuffer() && caller.client() == Client.LIBRARY;
+            cursors.raise(
+                    caller.connection(),
+                    abandonedKey(caller),
+                    new Cursor(generation, lowersFile ? 0 : offset, clock.wallMillis()));
+        }
     }
 
-    /** A polling consumer that was moved back keeps its old offset, whatever the redirect says. */
-    public void keepsOffset(Caller caller, String generation, long offset) {
-        if (caller.kind() == Caller.Kind.BROADCAST && caller.generation() == null) {
-            cursors.raise(
-                    caller.connection(), abandonedKey(caller), new Cursor(generation, offset, clock.wallMillis()));
-        }
+    /** Where an application's previous pull was redirected to, if it was. Returned only once. */
+    public OptionalLong takeRedirect(Caller caller) {
+        Cursor target = caller.client() == Client.APPLICATION
+                ? cursors.remove(caller.connection().id(), targetKey(caller))
+                : null;
+        return target == null ? OptionalLong.empty() : OptionalLong.of(target.validTo());
     }
 
     /** An unknown generation is that of an abandoned history or an older build. It may have ended at any recent break. */
@@ -203,7 +237,7 @@ public final class Generations {
         if (caller.kind() == Caller.Kind.TOOL || !isInDoubt(caller.topic(), caller.kind())) {
             return;
         }
-        cursors.raise(caller.connection(), key(caller), new Cursor(generation, validTo, clock.wallMillis()));
+        raise(caller.connection(), key(caller), generation, validTo);
         String clientId = caller.clientId();
         if (clientId == null || caller.generation() != null) {
             return;
@@ -249,8 +283,13 @@ public final class Generations {
             Connection connection, String group, String topic, int queueId, String generation, long offset) {
         // A broadcasting consumer's lookups name no group.
         if (offset > 0 && isInDoubt(topic, group.isEmpty() ? Caller.Kind.BROADCAST : Caller.Kind.PUSH)) {
-            cursors.raise(
-                    connection, lookupKey(group, topic, queueId), new Cursor(generation, offset, clock.wallMillis()));
+            raise(connection, lookupKey(group, topic, queueId), generation, offset);
+        }
+    }
+
+    private void raise(Connection connection, long key, String generation, long offset) {
+        if (!cursors.isChecked(connection.id(), generation)) {
+            cursors.raise(connection, key, new Cursor(generation, offset, clock.wallMillis()));
         }
     }
 
@@ -272,29 +311,32 @@ public final class Generations {
         return Hashes.of(key(caller), "", "");
     }
 
+    private static long targetKey(Caller caller) {
+        return Hashes.of(key(caller), "target", "");
+    }
+
     private static long lookupKey(String group, String topic, int queueId) {
         return key(group, topic, ~queueId);
     }
 
-    /** Frees what is no longer needed. Returns false if so many cursors remain that further consumers go unchecked. */
-    public boolean expire() {
+    /** Frees what is no longer needed. */
+    public void expire() {
         long now = clock.wallMillis();
         clients.expire(now);
         cursors.expire(now);
-        return !cursors.isFull();
     }
 
     /** The replicated state, as {@link HistoryFormat} lines. */
     public List<String> lines() {
         return Stream.concat(
-                        history.entries().stream().map(entry -> HistoryFormat.line(entry.event(), entry.topic())),
+                        history.entries().stream().flatMap(HistoryFormat::lines),
                         clients.entries().stream().map(HistoryFormat::line))
                 .toList();
     }
 
     /** Adds the state in lines. */
     public void apply(List<String> lines) {
-        lines.forEach(line -> HistoryFormat.read(line, history::add, clients::put));
+        lines.forEach(line -> HistoryFormat.read(line, history, clients));
     }
 
     /** Replaces the replicated state. */

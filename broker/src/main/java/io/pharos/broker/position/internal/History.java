@@ -27,12 +27,20 @@ public final class History {
 
     private long sequence;
 
-    /** A break, with the deleted topic or null, and its place in the order of all breaks. */
-    record Entry(Break event, @Nullable String topic, long sequence) {}
+    /**
+     * A break, with the deleted topic or null, and its place in the order of all breaks.
+     *
+     * @param ends those of the deleted topic, if they are known
+     */
+    record Entry(
+            Break event,
+            @Nullable String topic,
+            long sequence,
+            @Nullable AbandonedEnds ends) {}
 
     /** Adds a break of the whole log, or for a topic its deletion. Adding one again changes nothing. */
     public synchronized void add(Break event, @Nullable String topic) {
-        Entry entry = new Entry(event, topic, sequence++);
+        Entry entry = new Entry(event, topic, sequence++, null);
         if (entries.putIfAbsent(event.generation(), entry) != null) {
             return;
         }
@@ -72,6 +80,23 @@ public final class History {
         add(new Break(generation, Break.Cause.DELETION, logOffset, nowMillis), topic);
     }
 
+    /** Records where the queues ended whose deletion has started a generation. */
+    synchronized void setEnds(String generation, AbandonedEnds ends) {
+        Entry entry = entries.get(generation);
+        if (entry != null && entry.topic != null) {
+            Entry completed = new Entry(entry.event, entry.topic, entry.sequence, ends);
+            entries.put(generation, completed);
+            deletions.put(entry.topic, completed);
+        }
+    }
+
+    /** Where a topic's queues ended at its last deletion; null if that is not known. */
+    @Nullable
+    AbandonedEnds endsAtDeletion(String topic) {
+        Entry deletion = deletions.get(topic);
+        return deletion == null ? null : deletion.ends;
+    }
+
     /** Restarts the period of doubt for the deleted topics that do not exist again yet. */
     public synchronized void renewDeletions(Predicate<String> exists, long nowMillis) {
         deletions.replaceAll((topic, entry) -> {
@@ -80,7 +105,10 @@ public final class History {
             }
             Break old = entry.event;
             Entry renewed = new Entry(
-                    new Break(old.generation(), old.cause(), old.logOffset(), nowMillis), topic, entry.sequence);
+                    new Break(old.generation(), old.cause(), old.logOffset(), nowMillis),
+                    topic,
+                    entry.sequence,
+                    entry.ends);
             entries.put(old.generation(), renewed);
             return renewed;
         });

@@ -1,8 +1,7 @@
 package io.pharos.broker.position.internal;
 
 import java.util.Arrays;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * break GENERATION CAUSE LOG_OFFSET MILLIS [TOPIC]
+ * ends GENERATION END,END,...
  * client KEY GENERATION MILLIS
  * </pre>
  */
@@ -23,19 +23,32 @@ public final class HistoryFormat {
                 + (topic == null ? "" : " " + topic);
     }
 
+    static String line(String generation, AbandonedEnds ends) {
+        return "ends " + generation + " " + ends.text();
+    }
+
+    static Stream<String> lines(History.Entry entry) {
+        String line = line(entry.event(), entry.topic());
+        AbandonedEnds ends = entry.ends();
+        return ends == null
+                ? Stream.of(line)
+                : Stream.of(line, line(entry.event().generation(), ends));
+    }
+
     static String line(ClientGenerations.Entry client) {
         return "client " + client.key() + " " + client.generation() + " " + client.millis();
     }
 
-    static void read(
-            String line, BiConsumer<Break, @Nullable String> breaks, Consumer<ClientGenerations.Entry> clients) {
+    static void read(String line, History history, ClientGenerations clients) {
         String[] fields = line.split(" ", 6);
         if (fields[0].equals("break") && fields.length >= 5) {
-            breaks.accept(
+            history.add(
                     new Break(fields[1], cause(fields[2]), Long.parseLong(fields[3]), Long.parseLong(fields[4])),
                     fields.length > 5 ? fields[5] : null);
+        } else if (fields[0].equals("ends") && fields.length >= 3) {
+            history.setEnds(fields[1], AbandonedEnds.parse(fields[2]));
         } else if (fields[0].equals("client") && fields.length >= 4) {
-            clients.accept(new ClientGenerations.Entry(
+            clients.put(new ClientGenerations.Entry(
                     Long.parseLong(fields[1]), fields[2].intern(), Long.parseLong(fields[3])));
         }
     }

@@ -10,7 +10,8 @@ public record Position(long offset, long pulled, Phase phase) {
     public static final long NO_OFFSET = -1;
 
     private static final Phase CONSUMING = new Consuming();
-    private static final Phase RESET_PENDING = new ResetPending();
+    private static final Phase RESET_PENDING = new ResetPending(false);
+    private static final Phase RESET_ANNOUNCED = new ResetPending(true);
 
     /** The position of a group that has not used the queue. */
     public static final Position NONE = at(NO_OFFSET);
@@ -21,8 +22,12 @@ public record Position(long offset, long pulled, Phase phase) {
     /** All. */
     record Consuming() implements Phase {}
 
-    /** None, until a consumer continues at the offset. */
-    record ResetPending() implements Phase {}
+    /**
+     * None, until a consumer continues at the offset.
+     *
+     * @param isAnnounced whether a consumer has been redirected there; not stored
+     */
+    record ResetPending(boolean isAnnounced) implements Phase {}
 
     /**
      * Those of messages that were delivered since a reset. Not stored.
@@ -42,6 +47,14 @@ public record Position(long offset, long pulled, Phase phase) {
 
     public boolean isResetPending() {
         return phase instanceof ResetPending;
+    }
+
+    boolean isResetAnnounced() {
+        return phase.equals(RESET_ANNOUNCED);
+    }
+
+    Position announceReset() {
+        return in(RESET_ANNOUNCED);
     }
 
     public Position withOffset(long next) {

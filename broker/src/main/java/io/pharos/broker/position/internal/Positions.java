@@ -20,24 +20,17 @@ public interface Positions {
      * @param isContinuation see {@link Decisions.Claim}
      */
     @Nullable
-    Redirect pull(Caller caller, long offset, boolean isContinuation);
+    Redirect pull(Caller caller, long offset, boolean isContinuation, Decisions.Buffer buffer);
 
     /**
      * Decides on a commit. Pops continue at an accepted offset.
      *
+     * @param isPeriodic whether a library repeats it by itself, so that it may be from before a break
      * @throws io.pharos.protocol.frame.RequestFailed with code 29 for an impossible offset, or 1 if the table is full
      */
-    CommitResult commit(Caller caller, long offset, boolean isContinuation);
+    CommitResult commit(Caller caller, long offset, boolean isContinuation, boolean isPeriodic);
 
     StartingGroups startingGroups();
-
-    StaleCommits staleCommits();
-
-    /** Records that a polling consumer is moved back from an offset, which it may still commit or have in its file. */
-    void pollerMovedFrom(Caller caller, long offset);
-
-    /** Follows a pending reset for a pull that waits at its target. */
-    void followReset(String group, String topic, int queueId);
 
     /** Records that a connection has received a queue's messages up to before {@code next}. */
     void delivered(long connectionId, String group, String topic, int queueId, long next);

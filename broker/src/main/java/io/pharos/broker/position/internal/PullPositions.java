@@ -20,10 +20,16 @@ public interface PullPositions {
         return false;
     }
 
-    /** A pull that waited at an offset is sent to the start, because its topic was deleted. */
-    default void movedByDeletion(Caller caller, long offset) {}
+    /** What a group's member on a connection does with a redirect, if it is one of Apache RocketMQ's broadcasting consumers. */
+    default Caller.Client broadcastingClient(String group, long connectionId) {
+        return Caller.Client.LIBRARY;
+    }
 
     /** Applies the commit that a pull carries, and decides on the pull. Returns null if it is served. */
     @Nullable
     Redirect decide(PullMessage pull, Caller caller);
+
+    /** Decides on a waiting pull after a reset or a deletion. Returns null if it is still served. */
+    @Nullable
+    Redirect decideAgain(PullMessage pull, Caller caller);
 }

@@ -10,4 +10,9 @@ public interface QueueEnds {
     default long reached(String topic, int queueId) {
         return 0;
     }
+
+    /** A number above the id of each of a topic's stored queues; -1 if it is not known. */
+    default int queueIdLimit(String topic) {
+        return -1;
+    }
 }

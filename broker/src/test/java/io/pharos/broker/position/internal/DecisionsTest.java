@@ -6,7 +6,9 @@ import static io.pharos.broker.position.internal.Caller.Kind.PUSH;
 import static io.pharos.broker.position.internal.Caller.Kind.TOOL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.position.internal.Caller.Client;
 import io.pharos.broker.position.internal.Caller.Kind;
+import io.pharos.broker.position.internal.Decisions.Buffer;
 import io.pharos.broker.position.internal.Decisions.Claim;
 import io.pharos.broker.position.internal.Redirect.Reason;
 import java.util.Optional;
@@ -19,7 +21,7 @@ class DecisionsTest {
     private static final long VALID = Long.MAX_VALUE;
 
     private static Claim claim(Kind kind, long offset, long validTo) {
-        return new Claim(kind, offset, validTo, false, false);
+        return new Claim(kind, Client.LIBRARY, offset, validTo, false);
     }
 
     /** Offsets up to 50 are valid. */
@@ -37,7 +39,10 @@ class DecisionsTest {
     })
     void pullAfterABreakContinuesWhereNothingIsSkipped(
             Kind kind, boolean sendsGeneration, long stored, long offset, Long target, Boolean dropsBuffer) {
-        var step = Decisions.pull(Position.at(stored), new Claim(kind, offset, 50, sendsGeneration, false), END);
+        var step = Decisions.pull(
+                Position.at(stored),
+                new Claim(kind, sendsGeneration ? Client.PHAROS : Client.LIBRARY, offset, 50, false),
+                END);
 
         assertThat(step.result())
                 .isEqualTo(Optional.ofNullable(target).map(to -> new Redirect(to, Reason.MESSAGES_LOST, dropsBuffer)));
@@ -65,7 +70,7 @@ class DecisionsTest {
         Position pending = Position.resetTo(30);
         var ahead = Decisions.pull(pending, claim(PUSH, 80, VALID), END);
         assertThat(ahead.result()).contains(new Redirect(30, Reason.OFFSET_RESET, true));
-        assertThat(ahead.position()).isEqualTo(pending);
+        assertThat(ahead.position().isResetPending()).isTrue();
         assertThat(Decisions.commit(pending, claim(TOOL, 40, VALID), END).result())
                 .isEqualTo(CommitResult.OUTDATED);
 
@@ -82,7 +87,7 @@ class DecisionsTest {
 
     @Test
     void memberThatAnotherHasOvertakenCannotRewindTheGroup() {
-        Claim stale = new Claim(PUSH, 10, VALID, false, true);
+        Claim stale = new Claim(PUSH, Client.LIBRARY, 10, VALID, true);
 
         assertThat(Decisions.pull(Position.at(40), stale, END).result())
                 .contains(new Redirect(40, Reason.CONSUMED_MEANWHILE, false));
@@ -91,5 +96,36 @@ class DecisionsTest {
                         .result())
                 .as("a rewind on purpose")
                 .isEqualTo(CommitResult.STORED);
+    }
+
+    @Test
+    void applicationIsRedirectedOnceByAReset() {
+        Claim own = new Claim(POLL, Client.APPLICATION, 80, VALID, false);
+
+        var first = Decisions.pull(Position.resetTo(30), own, END);
+        var second = Decisions.pull(first.position(), own, END);
+
+        assertThat(first.result()).contains(new Redirect(30, Reason.OFFSET_RESET, true));
+        assertThat(second.result()).isEmpty();
+        assertThat(Decisions.commit(second.position(), own, END).result()).isEqualTo(CommitResult.STORED);
+    }
+
+    @Test
+    void pushConsumerAtTheTargetOfAResetDropsItsUnfinishedMessagesOnce() {
+        Claim waiting = new Claim(PUSH, Client.LIBRARY, 30, VALID, false, Buffer.UNKNOWN);
+        Claim blocked = new Claim(PUSH, Client.LIBRARY, 30, VALID, false, Buffer.UNFINISHED);
+
+        var released = Decisions.pull(Position.resetTo(30), waiting, END);
+        var dropped = Decisions.pull(released.position(), blocked, END);
+        var followed = Decisions.pull(dropped.position(), blocked, END);
+
+        assertThat(released.result()).contains(new Redirect(30, Reason.OFFSET_RESET, false));
+        assertThat(dropped.result()).contains(new Redirect(30, Reason.OFFSET_RESET, true));
+        assertThat(followed.result()).isEmpty();
+        assertThat(followed.position().isResetPending()).isFalse();
+        assertThat(Decisions.pull(released.position(), claim(PUSH, 30, VALID), END)
+                        .result())
+                .as("a consumer that has finished everything")
+                .isEmpty();
     }
 }

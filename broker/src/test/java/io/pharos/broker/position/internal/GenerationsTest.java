@@ -46,7 +46,7 @@ class GenerationsTest {
     }
 
     private static long validTo(Generations replica, Caller caller) {
-        return replica.validTo(caller, replica.evidence(caller), 1_000_000);
+        return replica.validTo(caller, replica.evidence(caller, 1_000_000), 1_000_000);
     }
 
     private long validTo(Caller caller) {
@@ -144,27 +144,24 @@ class GenerationsTest {
         Caller moved = apache(BROADCAST, 1, "moved", "g");
         Caller fresh = apache(BROADCAST, 2, "fresh", "g");
         Redirect dropping = new Redirect(0, MESSAGES_LOST, true);
-        assertThat(generations.redirected(moved, recreated, 50, dropping)).isEqualTo(dropping);
+        generations.redirected(moved, recreated, 50, dropping);
 
         generations.lookedUp(moved.connection(), "", "T", 0, recreated, 5);
         generations.lookedUp(fresh.connection(), "", "T", 0, recreated, 5);
 
         assertThat(validTo(fresh)).isEqualTo(5);
         assertThat(validTo(moved)).isZero();
-        assertThat(generations.redirected(moved, recreated, 5, dropping))
-                .as("it would forget its offset again")
-                .isEqualTo(new Redirect(0, MESSAGES_LOST, false));
     }
 
     @Test
     void broadcastingConsumerIsDoubtedAfterARestartUntilItHasPassedTheOffsetInItsFile() {
         add("a", Cause.LOSS, 20);
         Caller caller = apache(BROADCAST, 1, "first", "g");
-        var unused = generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
+        generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
 
         serve(caller, 20);
         serve(caller, 69);
-        assertThat(generations.evidence(caller).isCurrent()).isTrue();
+        assertThat(generations.evidence(caller, 69).isCurrent()).isTrue();
         assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(20);
 
         serve(caller, 70);
@@ -175,7 +172,7 @@ class GenerationsTest {
     void broadcastingConsumerThatHasReplacedItsOffsetIsNotDoubtedAgain() {
         add("a", Cause.LOSS, 0);
         Caller caller = apache(BROADCAST, 1, "first", "g");
-        var unused = generations.redirected(caller, "a", 70, new Redirect(0, MESSAGES_LOST, true));
+        generations.redirected(caller, "a", 70, new Redirect(0, MESSAGES_LOST, true));
 
         serve(caller, 0);
 
@@ -186,7 +183,7 @@ class GenerationsTest {
     void offsetInABroadcastingConsumersFileIsDoubtedAfterABrokerRestart() {
         add("a", Cause.LOSS, 20);
         Caller caller = apache(BROADCAST, 1, "first", "g");
-        var unused = generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
+        generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
         serve(caller, 20);
         add("b", Cause.RESTART, 20);
         Generations restarted = replica();
@@ -254,7 +251,7 @@ class GenerationsTest {
         assertThat(validTo(apache(1, "first"))).isZero();
 
         clock.advance(Duration.ofHours(1));
-        assertThat(generations.expire()).isTrue();
+        generations.expire();
         assertThat(validTo(apache(1, "first"))).isEqualTo(ALL);
         assertThat(generations.lines()).singleElement().asString().startsWith("break");
     }
@@ -274,19 +271,62 @@ class GenerationsTest {
     }
 
     @Test
-    void consumersStillAdvanceWhenTheCursorsAreFull() {
+    void everyConsumerIsCheckedAndAdvancesWhenTheCursorsAreFull() {
         add("a", Cause.LOSS, 50);
-        FakeConnection greedy = new FakeConnection(7, clock);
-        for (int queueId = 0; queueId < ConnectionCursors.CAPACITY; queueId++) {
-            generations.lookedUp(greedy, "", "U", queueId, "a", 1);
+        int queues = 1_000;
+        int connections = 2 * ConnectionCursors.CAPACITY / queues;
+        for (int id = 0; id < connections; id++) {
+            assertThat(validTo(apache(id, null))).as("connection %d", id).isEqualTo(50);
+            FakeConnection connection = new FakeConnection(id, clock);
+            for (int queueId = 0; queueId < queues; queueId++) {
+                generations.served(new Caller(POLL, connection, null, null, "g", "T", queueId), "a", 50);
+            }
         }
-        assertThat(generations.expire()).isFalse();
-        assertThat(validTo(apache(1, "first"))).isEqualTo(ALL);
 
-        greedy.close();
+        assertThat(validTo(apache(0, null))).as("it has given up its cursors").isEqualTo(ALL);
+        add("b", Cause.LOSS, 70);
+        assertThat(validTo(apache(0, null))).as("the next break").isEqualTo(50);
+    }
 
-        assertThat(generations.expire()).isTrue();
-        assertThat(validTo(apache(1, "first"))).isEqualTo(50);
+    @Test
+    void deletionCastsNoDoubtOnOffsetsThatTheDeletedQueueNeverHad() {
+        generations.deleted("T", 20, 2, queueId -> queueId == 0 ? 30 : 90);
+        generations.deleted("T", 25, 1, queueId -> 0);
+        Generations slave = replica();
+        slave.replace(generations.lines());
+
+        for (Generations replica : List.of(generations, slave)) {
+            assertThat(replica.evidence(apache(1, "first"), 30).missed())
+                    .as("from the topic before the last")
+                    .hasSize(1);
+            assertThat(replica.evidence(apache(1, "first"), 31).missed()).isEmpty();
+        }
+    }
+
+    @Test
+    void deletionAfterALossCastsDoubtOnEveryOffset() {
+        add("a", Cause.LOSS, 10);
+        generations.deleted("T", 20, 1, queueId -> 10);
+
+        assertThat(validTo(apache(1, "first"))).isZero();
+    }
+
+    @Test
+    void offsetAfterTheEndShowsALossInABreakThatIsNotInDoubt() {
+        add("a", Cause.NEW_STORE, 0);
+        clock.advance(Duration.ofDays(2));
+        add("b", Cause.RESTART, 30);
+        add("c", Cause.RESTART, 50);
+        clock.advance(Duration.ofHours(1));
+        Caller push = apache(PUSH, 1, "first", "g");
+
+        assertThat(generations.evidenceAfterEnd(push, 99).missed())
+                .map(Break::generation)
+                .containsExactly("b", "c");
+        clock.advance(Duration.ofDays(2));
+        assertThat(generations.evidenceAfterEnd(push, 99).missed())
+                .map(Break::generation)
+                .containsExactly("c");
     }
 
     /** Never regenerate the file. */

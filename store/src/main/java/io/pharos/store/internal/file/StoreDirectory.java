@@ -24,12 +24,14 @@ public final class StoreDirectory implements AutoCloseable {
     private final FolderLock lock;
     private final @Nullable FolderLock logLock;
     private final boolean crashed;
+    private final IntactMark intact;
 
     private StoreDirectory(Path root, FolderLock lock, @Nullable FolderLock logLock, boolean crashed) {
         this.root = root;
         this.lock = lock;
         this.logLock = logLock;
         this.crashed = crashed;
+        intact = new IntactMark(root);
     }
 
     /**
@@ -120,6 +122,10 @@ public final class StoreDirectory implements AutoCloseable {
     /** Whether the previous process ended without a clean shutdown. */
     public boolean crashed() {
         return crashed;
+    }
+
+    public IntactMark intact() {
+        return intact;
     }
 
     /** From now on, an exit without {@link #markClean()} counts as a crash. */

@@ -44,6 +44,22 @@ public interface ReplicaLog extends RepairableLog {
     /** Whether the previous run did not close the store. */
     boolean crashed();
 
+    /** Whether the previous run crashed after {@link #markIntact}, and the log is proven to have all that it had stored. */
+    default boolean survivedCrash() {
+        return false;
+    }
+
+    /** Whether {@link #markIntact} has nothing to do. */
+    default boolean isMarkedIntact() {
+        return true;
+    }
+
+    /** States that the log lacks nothing that consumers have read, apart from recorded losses. Blocks. */
+    default void markIntact() {}
+
+    /** Undoes {@link #markIntact} and {@link #survivedCrash}, as a truncation does. Blocks. */
+    default void unmarkIntact() {}
+
     int segmentBytes();
 
     /** Blocks until everything appended so far is flushed. */

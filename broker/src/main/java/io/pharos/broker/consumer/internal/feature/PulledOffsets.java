@@ -5,11 +5,13 @@ import io.pharos.broker.client.Member;
 import io.pharos.broker.client.StuckQueues;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.Decisions.Buffer;
 import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.position.internal.PullPositions;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.pull.Progress;
 import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -27,6 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 final class PulledOffsets implements Progress, PullPositions {
     private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
+
+    /** The ordinal of Apache RocketMQ 5.2.0, from which on {@code LocalFileOffsetStore} stores a redirect. */
+    private static final int FIRST_TO_LOWER_ITS_FILE = 453;
 
     private final Offsets offsets;
     private final Positions positions;
@@ -81,15 +86,16 @@ final class PulledOffsets implements Progress, PullPositions {
     }
 
     @Override
-    public void movedByDeletion(Caller caller, long offset) {
-        moved(caller, offset);
-    }
-
-    private void moved(Caller caller, long offset) {
-        Member member = clients.member(caller.group(), caller.connection().id());
-        if (member == null || !member.membership().isPushed()) {
-            positions.pollerMovedFrom(caller, offset);
+    public Caller.Client broadcastingClient(String group, long connectionId) {
+        Member member = clients.member(group, connectionId);
+        if (member == null) {
+            return Caller.Client.LIBRARY_WITH_FIXED_FILE;
+        } else if (!member.membership().isPushed()) {
+            return Caller.Client.APPLICATION;
         }
+        return member.language() == Language.JAVA && member.version() >= FIRST_TO_LOWER_ITS_FILE
+                ? Caller.Client.LIBRARY
+                : Caller.Client.LIBRARY_WITH_FIXED_FILE;
     }
 
     @Override
@@ -99,18 +105,25 @@ final class PulledOffsets implements Progress, PullPositions {
         if (pull.has(PullMessage.COMMIT)) {
             long offset = pull.commitOffset();
             boolean isContinuation = clients.positions().committed(caller.group(), queue, connectionId, offset);
-            tryCommit(caller.group(), queue, offset, () -> positions.commit(caller, offset, isContinuation));
+            tryCommit(caller.group(), queue, offset, () -> positions.commit(caller, offset, isContinuation, false));
         }
         long groupOffset =
                 find(caller.group(), caller.topic(), caller.queueId()).orElse(0);
         boolean isStale =
                 clients.positions().isStalePull(caller.group(), queue, connectionId, pull.queueOffset(), groupOffset);
-        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale);
-        if (redirect == null || !redirect.crossesBreak()) {
-            return redirect;
-        }
-        moved(caller, pull.queueOffset());
-        if (logLimiter.allows()) {
+        return decide(pull, caller, isStale, Buffer.UNFINISHED);
+    }
+
+    @Override
+    public @Nullable Redirect decideAgain(PullMessage pull, Caller caller) {
+        return decide(pull, caller, false, Buffer.UNKNOWN);
+    }
+
+    private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale, Buffer ifBehind) {
+        long finishedTo = pull.has(PullMessage.COMMIT) ? pull.commitOffset() : 0;
+        Buffer buffer = finishedTo >= pull.queueOffset() ? Buffer.EMPTY : ifBehind;
+        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer);
+        if (redirect != null && redirect.crossesBreak() && logLimiter.allows()) {
             LOG.warn(
                     "consumer moved back because its offset is from before a break group=[{}] topic=[{}] queue=[{}]"
                             + " offset=[{}] to=[{}]",
@@ -140,7 +153,7 @@ final class PulledOffsets implements Progress, PullPositions {
 
     @Override
     public void endReset(String group, String topic, int queueId) {
-        positions.followReset(group, topic, queueId);
+        offsets.followReset(group, topic, queueId);
     }
 
     @Override
