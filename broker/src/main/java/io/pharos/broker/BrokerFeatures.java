@@ -6,6 +6,7 @@ import io.pharos.broker.batch.internal.feature.BatchesFeature;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.client.internal.feature.MembershipFeature;
 import io.pharos.broker.consumer.internal.feature.PullFeature;
+import io.pharos.broker.consumer.internal.feature.StartsFeature;
 import io.pharos.broker.dedup.internal.feature.DedupFeature;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.delay.internal.feature.DelaysFeature;
@@ -195,6 +196,8 @@ final class BrokerFeatures {
                 listening,
                 threads.metrics(),
                 traces));
+        features.add(new StartsFeature(
+                context, state.offsets.table(), state.topics, consumers.clients.registry(), frontEnds.cluster()));
         var popThreads =
                 new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
         var pops = features.add(new PopFeature(

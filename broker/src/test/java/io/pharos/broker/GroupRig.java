@@ -93,6 +93,10 @@ final class GroupRig implements AutoCloseable {
         nameServer.close();
     }
 
+    String nameServerAddress() {
+        return "127.0.0.1:" + nameServerPort;
+    }
+
     String controller() {
         return "127.0.0.1:" + controllerPort;
     }
@@ -104,7 +108,7 @@ final class GroupRig implements AutoCloseable {
     Broker start(int number, String... settings) throws Exception {
         List<String> all = new ArrayList<>(List.of(
                 "listenPort", Integer.toString(ports.computeIfAbsent(number, first -> TestPorts.reserve())),
-                "namesrvAddr", "127.0.0.1:" + nameServerPort,
+                "namesrvAddr", nameServerAddress(),
                 "metricsPort", "0",
                 "enableControllerMode", Boolean.toString(controlled),
                 "controllerAddr", controller(),

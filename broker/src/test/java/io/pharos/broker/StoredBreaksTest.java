@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.pull.ContinuedPull;
@@ -49,6 +50,32 @@ class StoredBreaksTest {
             assertMovedTo(2, group.rig.ask(broker, AccessRig.pull("g", "T", 7, 0)));
             assertThat(directory.resolve("broker0/store-id")).hasContent(storeId);
         }
+    }
+
+    /**
+     * Never regenerate the archive. The snapshot has the starts of two groups after T's first message, and of one after the second.
+     * In the log after it, one of the two forgets T, and U is deleted with two messages and gets five new ones.
+     */
+    @Test
+    void startsOfGroupsAndEndsOfDeletedQueuesKeepTheirMeaning(@TempDir Path directory) throws Exception {
+        StoredFormatsTest.unzip("/formats/starts-killed.zip", directory);
+        try (GroupRig group = new GroupRig(directory, false)) {
+            Broker broker = startAtItsTime(group, directory);
+
+            assertThat(startOf(group, broker, "first")).isEqualTo("1");
+            assertThat(startOf(group, broker, "second")).isEqualTo("2");
+            assertThat(startOf(group, broker, "forgotten")).isNull();
+            assertMovedTo(0, group.rig.ask(broker, AccessRig.pull("stale", "U", 2, 0)));
+            assertThat(BrokerRig.bodies(group.rig.ask(broker, AccessRig.pull("later", "U", 3, 0))))
+                    .containsExactly("new3", "new4");
+        }
+    }
+
+    private static String startOf(GroupRig group, Broker broker, String name) throws Exception {
+        return group.rig
+                .ask(broker, new QueryConsumerOffset(name, "T", 0, false))
+                .ext()
+                .get(QueryConsumerOffset.ADDED_QUEUE_OFFSET);
     }
 
     private static Broker startAtItsTime(GroupRig group, Path directory) throws Exception {

@@ -13,6 +13,7 @@ final class Exemptions {
             entry("Servers send them to each other, and steps see the result.", """
                     OPEN_REPLICATION FETCH_LOG FETCH_SNAPSHOT FETCH_RECORD RELAY_REQUEST REPLICA_PROOF GET_REGION
                     QUERY_DATA_VERSION BROKER_HEARTBEAT GET_BROKER_MEMBER_GROUP GET_DECISIONS GET_GRPC_ENDPOINT
+                    EXCHANGE_GROUP_START
                     """),
             entry(
                     "They need a server of Apache RocketMQ, which only the module interop runs.",

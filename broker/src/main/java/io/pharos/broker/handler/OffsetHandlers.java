@@ -10,7 +10,7 @@ import io.pharos.broker.offset.Directory;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.Queues;
 import io.pharos.broker.position.internal.Caller;
-import io.pharos.broker.position.internal.StartingGroups;
+import io.pharos.broker.position.internal.Starts;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
@@ -21,7 +21,6 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.pull.ContinuedPull;
-import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
@@ -32,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +81,8 @@ public final class OffsetHandlers {
         Handler<QueryConsumerOffset> query = handingOver(
                 lookups,
                 queried -> queues.isUnopened(queried.topic(), queried.queueId()),
-                (request, on) -> delayingErrors(() -> CompletableFuture.completedFuture(offsetOf(request))));
+                (request, on) ->
+                        delayingErrors(() -> query(request, on.connection().id(), lookups)));
         table.onEventLoop(QueryConsumerOffset.SPEC, (request, on) -> delayingErrors(() -> query.handle(request, on)))
                 .onEventLoop(UpdateConsumerOffset.SPEC, (request, exchange) -> {
                     Caller caller = callerOf(request, exchange);
@@ -113,16 +114,41 @@ public final class OffsetHandlers {
         }
     }
 
-    private Reply offsetOf(QueryConsumerOffset request) {
+    private CompletionStage<Reply> query(QueryConsumerOffset request, long connectionId, Executor lookups) {
+        String group = request.consumerGroup();
+        Starts starts = offsets.positions().starts();
+        if (offsets.find(group, request.topic(), request.queueId()).isPresent()) {
+            return CompletableFuture.completedFuture(offsetOf(request, connectionId));
+        }
+        // A consumer's query can precede its heartbeat. Pharos's tools ask for the stored offset alone.
+        boolean isConsumer =
+                clients.member(group, connectionId) != null || !Boolean.FALSE.equals(request.setZeroIfNotFound());
+        if (isConsumer && directory.hasGroup(group)) {
+            starts.subscribed(group, request.topic(), false);
+        }
+        // Finding the start in the queue may read from disk.
+        return starts.settle(group, request.topic())
+                .thenCompose(settled -> delayingErrors(() -> starts.find(group, request.topic()) == null
+                        ? CompletableFuture.completedFuture(offsetOf(request, connectionId))
+                        : CompletableFuture.supplyAsync(
+                                        () -> delayingErrors(() ->
+                                                CompletableFuture.completedFuture(offsetOf(request, connectionId))),
+                                        lookups)
+                                .thenCompose(Function.identity())));
+    }
+
+    private Reply offsetOf(QueryConsumerOffset request, long connectionId) {
         OptionalLong offset = offsets.find(request.consumerGroup(), request.topic(), request.queueId());
         if (offset.isPresent()) {
             return found(offset.getAsLong());
         }
+        long min = queues.minOffset(request.topic(), request.queueId());
+        OptionalLong start =
+                offsets.positions().starts().offset(request.consumerGroup(), request.topic(), request.queueId());
         if (Boolean.FALSE.equals(request.setZeroIfNotFound())) {
-            ExtFields added = isAddedQueue(request.consumerGroup(), request.topic(), request.queueId())
+            ExtFields added = start.isPresent()
                     ? ExtFields.of(
-                            QueryConsumerOffset.ADDED_QUEUE_OFFSET,
-                            Long.toString(queues.minOffset(request.topic(), request.queueId())))
+                            QueryConsumerOffset.ADDED_QUEUE_OFFSET, Long.toString(Math.max(min, start.getAsLong())))
                     : ExtFields.EMPTY;
             return new Reply(
                     ResponseCode.QUERY_NOT_FOUND,
@@ -130,36 +156,24 @@ public final class OffsetHandlers {
                     added,
                     Command.NO_BODY);
         }
-        if (isAddedQueue(request.consumerGroup(), request.topic(), request.queueId())) {
-            return found(queues.minOffset(request.topic(), request.queueId()));
+        // Every message is newer than the group, so it does not matter where the client would start.
+        if (start.isPresent() && start.getAsLong() <= min) {
+            return found(min);
         }
         // After "not found" the client would query the end offset, and skip a message that arrives in between.
         long end = queues.maxOffset(request.topic(), request.queueId());
-        if (queues.exists(request.topic(), request.queueId())
-                && end == queues.minOffset(request.topic(), request.queueId())) {
+        if (queues.exists(request.topic(), request.queueId()) && end == min) {
             return found(end);
         }
         // A queue from which nothing was deleted is new, so its group starts at the first message.
-        if (queues.minOffset(request.topic(), request.queueId()) <= 0
-                && queues.isInMemory(request.topic(), request.queueId(), 0)) {
+        if (min <= 0 && queues.isInMemory(request.topic(), request.queueId(), 0)) {
             return found(0);
         }
+        start.ifPresent(owed -> offsets.positions()
+                .endLookups()
+                .offsetNotFound(connectionId, request.consumerGroup(), request.topic(), request.queueId(), owed));
         throw new RequestFailed(
                 ResponseCode.QUERY_NOT_FOUND, "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
-    }
-
-    /** Whether a group without an offset in a queue already consumed the topic before it had that queue. */
-    private boolean isAddedQueue(String group, String topic, int queueId) {
-        TopicConfig config = directory.topic(topic);
-        if (config == null || !directory.hasGroup(group) || !queues.exists(topic, queueId)) {
-            return false;
-        }
-        StartingGroups starting = offsets.positions().startingGroups();
-        if (!offsets.topicsOf(group).contains(topic)) {
-            starting.begin(group, topic, config.readQueues());
-            return false;
-        }
-        return !starting.beganWith(group, topic, queueId);
     }
 
     private static Reply found(long offset) {

@@ -7,6 +7,7 @@ import io.pharos.broker.position.internal.Caller.Client;
 import io.pharos.broker.position.internal.CommitResult;
 import io.pharos.broker.position.internal.Decisions;
 import io.pharos.broker.position.internal.Decisions.Claim;
+import io.pharos.broker.position.internal.EndLookups;
 import io.pharos.broker.position.internal.Generations;
 import io.pharos.broker.position.internal.Generations.Evidence;
 import io.pharos.broker.position.internal.Position;
@@ -14,7 +15,7 @@ import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.position.internal.StaleCommits;
-import io.pharos.broker.position.internal.StartingGroups;
+import io.pharos.broker.position.internal.Starts;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
@@ -24,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,9 +35,13 @@ import org.slf4j.LoggerFactory;
 final class GroupPositions implements Positions {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPositions.class);
 
-    final Generations generations;
+    /** Apache RocketMQ's consumers find an added queue at their next route poll and rebalance, within a minute. */
+    private static final Duration QUEUE_DISCOVERY = Duration.ofMinutes(2);
 
-    private final StartingGroups starting = new StartingGroups();
+    private final Generations generations;
+    private final GroupStarts starts;
+
+    private final EndLookups endLookups;
     private final StaleCommits staleCommits;
     private final Offsets offsets;
     private final ProgressTable table;
@@ -55,6 +62,8 @@ final class GroupPositions implements Positions {
         ends = bounds instanceof QueueEnds inLog ? inLog : (topic, queueId, at) -> bounds.endAtStart(topic, queueId);
         generations = new Generations(ends, clock, offsets::logHistory);
         staleCommits = new StaleCommits(generations::received, clock);
+        starts = new GroupStarts(offsets, table, quota, bounds, ends, clock);
+        endLookups = new EndLookups(clock);
     }
 
     @Override
@@ -69,7 +78,8 @@ final class GroupPositions implements Positions {
 
     @Override
     public boolean mayBlock(Caller caller, long offset) {
-        return Generations.mayBlock(evidenceForPull(identified(caller), offset), offset);
+        return Generations.mayBlock(evidenceForPull(identified(caller), offset), offset)
+                || (caller.kind() == Caller.Kind.BROADCAST && endLookups.startsAtEnd(caller, offset));
     }
 
     /** An application whose group has no offset keeps its own. They outlive its client id, so the group identifies it. */
@@ -91,13 +101,15 @@ final class GroupPositions implements Positions {
     }
 
     @Override
-    public @Nullable Redirect pull(Caller sender, long offset, boolean isContinuation, Decisions.Buffer buffer) {
+    public @Nullable Redirect pull(
+            Caller sender, long offset, boolean isContinuation, Decisions.Buffer buffer, long subscribedMillis) {
         Caller caller = identified(sender);
         // Read first, so that a break in between leaves the caller in doubt.
         String generation = generation(caller.topic());
         Evidence evidence = evidenceForPull(caller, offset);
         long validTo = evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
-        Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation, buffer);
+        long owedFrom = endLookups.startsAtEnd(caller, offset) ? owedFrom(caller, offset, subscribedMillis) : offset;
+        Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation, buffer, owedFrom);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (redirect != null) {
             // The response may be lost with the connection, so a member that relies on its group is checked again.
@@ -108,12 +120,27 @@ final class GroupPositions implements Positions {
             }
             return redirect;
         }
+        endLookups.served(caller);
         generations.takeRedirect(caller).ifPresent(target -> reportIfIgnored(caller, offset, target));
         // The doubt about its commits ends with the connection, so its next connection must be checked again.
         boolean isUnsettled = caller.kind() == Caller.Kind.LITE_PULL && staleCommits.hasOldOffsets(caller);
         generations.served(
                 isUnsettled ? caller.withClientId(null) : caller, generation, Math.max(offset, evidence.received()));
         return null;
+    }
+
+    /** Where a consumer belongs that has found no offset, and so starts at the end. */
+    private long owedFrom(Caller caller, long end, long subscribedMillis) {
+        if (caller.kind() == Caller.Kind.BROADCAST) {
+            long since = Math.max(subscribedMillis, clock.wallMillis() - QUEUE_DISCOVERY.toMillis());
+            return subscribedMillis == Long.MAX_VALUE ? end : ends.firstSince(caller.topic(), caller.queueId(), since);
+        }
+        long start = endLookups.startOf(caller);
+        // A push consumer never seeks, so its query has failed if its group has an offset.
+        long owed = start != Position.NO_OFFSET || caller.kind() == Caller.Kind.PUSH
+                ? offsets.find(caller.group(), caller.topic(), caller.queueId()).orElse(start)
+                : Position.NO_OFFSET;
+        return owed == Position.NO_OFFSET ? end : owed;
     }
 
     private void reportIfIgnored(Caller caller, long offset, long target) {
@@ -147,12 +174,21 @@ final class GroupPositions implements Positions {
     }
 
     @Override
-    public StartingGroups startingGroups() {
-        return starting;
+    public Starts starts() {
+        return starts;
+    }
+
+    @Override
+    public EndLookups endLookups() {
+        return endLookups;
     }
 
     @Override
     public CommitResult commit(Caller caller, long offset, boolean isContinuation, boolean isPeriodic) {
+        if (caller.kind() != Caller.Kind.TOOL) {
+            // A consumer that is assigned its queues subscribes to nothing.
+            starts.subscribed(caller.group(), caller.topic(), false);
+        }
         long validTo =
                 isPeriodic && staleCommits.isStale(caller, offset) ? offset - 1 : validToForCommit(caller, offset);
         Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation);
@@ -222,6 +258,7 @@ final class GroupPositions implements Positions {
     }
 
     void topicDeleted(String topic, long logOffset) {
+        forgetStarts(key -> key.topic().equals(topic));
         // Only a master is sure to apply a deletion before the queues go.
         int queues = offsets.isMaster() ? ends.queueIdLimit(topic) : -1;
         generations.deleted(topic, logOffset, queues, queueId -> endOrUnknown(topic, queueId));
@@ -237,6 +274,7 @@ final class GroupPositions implements Positions {
 
     /** Moves the offsets of lost messages back to their queue's end at a log offset, and returns the changed entries. */
     List<GroupTopic> rewindLost(long logOffset) {
+        starts.table.rewind(logOffset);
         List<GroupTopic> moved = new ArrayList<>();
         table.forEach((key, progress) -> progress.offsets().forEach((queueId, offset) -> {
             if (offset > ends.reached(key.topic(), queueId) && rewindIfLost(key, progress, queueId, logOffset)) {
@@ -273,6 +311,29 @@ final class GroupPositions implements Positions {
                     end);
         }
         return before > end;
+    }
+
+    void forgetStarts(Predicate<GroupTopic> condition) {
+        starts.table.removeIf(condition);
+        quota.countStarts(starts.table.size());
+    }
+
+    /** The history and the starts, as lines of text. */
+    List<String> lines() {
+        return Stream.concat(generations.lines().stream(), starts.table.lines().stream())
+                .toList();
+    }
+
+    void apply(List<String> lines) {
+        generations.apply(lines);
+        starts.table.apply(lines);
+        quota.countStarts(starts.table.size());
+    }
+
+    void replace(List<String> lines) {
+        generations.replace(lines);
+        starts.table.replace(lines);
+        quota.countStarts(starts.table.size());
     }
 
     synchronized void maintain() {

@@ -13,16 +13,21 @@ final class OffsetQuota {
     /** A subscription needs about as much heap as this many offsets. */
     private static final int OFFSETS_PER_SUBSCRIPTION = 5;
 
+    /** A group's start needs as much as this many. */
+    private static final int OFFSETS_PER_START = 2;
+
     private final long maxOffsets;
     private final long maxSubscriptions;
     private final AtomicLong offsets = new AtomicLong();
     private final AtomicLong subscriptions = new AtomicLong();
 
+    private final AtomicLong starts = new AtomicLong();
     private final MemoryAccount memory;
 
     /** The account's unit is one offset. */
     OffsetQuota(long maxOffsets, MemoryAccount account) {
-        memory = account.countBy(() -> Math.max(offsets.get(), subscriptions.get() * OFFSETS_PER_SUBSCRIPTION));
+        memory = account.countBy(() -> Math.max(offsets.get(), subscriptions.get() * OFFSETS_PER_SUBSCRIPTION)
+                + starts.get() * OFFSETS_PER_START);
         this.maxOffsets = maxOffsets;
         maxSubscriptions = Math.max(1, maxOffsets / OFFSETS_PER_SUBSCRIPTION);
     }
@@ -45,6 +50,15 @@ final class OffsetQuota {
         }
         offsets.incrementAndGet();
         return true;
+    }
+
+    /** Whether one more start fits beside this many. */
+    boolean hasRoomForStart(int recorded) {
+        return recorded < maxSubscriptions && memory.hasRoomFor(OFFSETS_PER_START);
+    }
+
+    void countStarts(int recorded) {
+        starts.set(recorded);
     }
 
     void addSubscription() {

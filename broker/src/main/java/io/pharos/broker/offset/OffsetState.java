@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * it does not apply those records. An operator's change takes effect when its record is confirmed, even after its request has
  * timed out. The snapshot is {@code consumerOffset.json}, the keys of the commits that only this replica may have, and the history.
  *
- * <p>The lines of the {@link HistoryFormat} are the names in a record of commits, the document in the snapshot, and a file of the
+ * <p>The lines of the {@link HistoryFormat} and the {@link StartTable} are the names in a record of commits, the document in the snapshot, and a file of the
  * export. A master uses a break at once, and logs it as soon as its log accepts records.
  */
 final class OffsetState implements ReplicatedOffsets {
@@ -369,12 +369,12 @@ final class OffsetState implements ReplicatedOffsets {
         boolean isChanged = lines.stream().anyMatch(line -> line.startsWith(STAMP) && !line.equals(stamp));
         // A kill can also fall between the writes of the file and of this snapshot.
         isCopy = lines.contains(FOLLOWER) || (isChanged && !log.hasSurvivedCrash());
-        positions.generations.replace(lines);
+        positions.replace(lines);
     }
 
     @Override
     public Snapshot snapshot() {
-        List<String> lines = new ArrayList<>(positions.generations.lines());
+        List<String> lines = new ArrayList<>(positions.lines());
         if (!hasLed && (isCopy || !log.isWritable())) {
             lines.add(FOLLOWER);
         }
@@ -409,9 +409,12 @@ final class OffsetState implements ReplicatedOffsets {
         }
         switch (change.kind()) {
             case DELETE_TOPIC -> change.names().forEach(table::removeTopic);
-            case DELETE_GROUP -> change.names().forEach(table::removeGroup);
+            case DELETE_GROUP -> {
+                change.names().forEach(table::removeGroup);
+                positions.forgetStarts(key -> change.names().contains(key.group()));
+            }
             default -> {
-                positions.generations.apply(change.names());
+                positions.apply(change.names());
                 merge(ConsumerOffsets.decode(change.document()), change.kind() == REPLACEMENT);
             }
         }
@@ -446,14 +449,14 @@ final class OffsetState implements ReplicatedOffsets {
 
     @Override
     public Snapshot export(Path directory) throws IOException {
-        Files.write(directory.resolve(HISTORY_FILE), positions.generations.lines());
+        Files.write(directory.resolve(HISTORY_FILE), positions.lines());
         return () -> table.collect(DataVersion.NONE).encode();
     }
 
     @Override
     public void install(byte[] snapshot, Path directory) throws IOException {
         Path history = directory.resolve(HISTORY_FILE);
-        positions.generations.replace(Files.exists(history) ? Files.readAllLines(history) : List.of());
+        positions.replace(Files.exists(history) ? Files.readAllLines(history) : List.of());
         isCopy = true;
         local.clear();
         unconfirmed.clear();

@@ -364,6 +364,7 @@ public final class Offsets {
         if (!copies.isEmpty()) {
             copies.keySet().forEach(key -> pops().forget(to, key.topic()));
             store("copy to group[" + Quoted.bounded(to) + "]", copies, Progress::replace);
+            forgetStarts(copies.keySet());
             copies.keySet().forEach(key -> pops().offsetsReset(to, key.topic()));
         }
         return copies.values().stream().mapToInt(Map::size).sum();
@@ -374,6 +375,12 @@ public final class Offsets {
         GroupTopic key = new GroupTopic(group, topic).checked();
         pops().forget(group, topic);
         store("removal of " + key.describe(), Map.of(key, new TreeMap<>()), Progress::replace);
+        forgetStarts(Set.of(key));
+    }
+
+    private void forgetStarts(Set<GroupTopic> keys) {
+        positions.forgetStarts(keys::contains);
+        note();
     }
 
     /** The topics in which a group has offsets. */
@@ -405,7 +412,12 @@ public final class Offsets {
      */
     public void deleteGroup(String group) {
         pops().forget(group, null);
-        delete(() -> table.removeGroup(group), OffsetState.DELETE_GROUP, group);
+        delete(() -> removeGroup(group), OffsetState.DELETE_GROUP, group);
+    }
+
+    private boolean removeGroup(String group) {
+        positions.forgetStarts(key -> key.group().equals(group));
+        return table.removeGroup(group);
     }
 
     private void delete(BooleanSupplier removal, int kind, String name) {

@@ -29,6 +29,7 @@ enum ReplicaState {
     GROUPS,
     OFFSETS,
     GENERATIONS,
+    STARTS,
     SETTINGS,
     QUOTAS,
     RETENTION,
@@ -46,6 +47,7 @@ enum ReplicaState {
             case GROUPS -> broker.groups();
             case OFFSETS -> broker.offsets().entries();
             case GENERATIONS -> generations(store);
+            case STARTS -> starts(store);
             case USERS -> UserLoad.read(broker);
             case QUOTAS -> QuotaLoad.read(broker);
             case RETENTION -> RetentionLoad.read(broker);
@@ -68,16 +70,28 @@ enum ReplicaState {
 
     /** The generation that the last break of the log has started, and each topic's last deletion, from the snapshot. */
     private static Map<String, String> generations(Path store) throws IOException {
+        Map<String, String> generations = new TreeMap<>();
+        Pattern.compile("break (\\w+) \\w+ \\d+ \\d+( .+)?")
+                .matcher(offsetsSnapshot(store))
+                .results()
+                .forEach(line -> generations.put(Objects.requireNonNullElse(line.group(2), "the log"), line.group(1)));
+        return generations;
+    }
+
+    /** Where each group has started in each topic. */
+    private static Map<String, String> starts(Path store) throws IOException {
+        return Pattern.compile("^start (.+) (\\S+)$", Pattern.MULTILINE)
+                .matcher(offsetsSnapshot(store))
+                .results()
+                .collect(Collectors.toMap(line -> line.group(2), line -> line.group(1)));
+    }
+
+    private static String offsetsSnapshot(Path store) throws IOException {
         byte[] snapshot = GenerationalFile.sealed(store.resolve("config/state/offsets"), 2, FileOps.system())
                 .load()
                 .content()
                 .orElseThrow();
-        Map<String, String> generations = new TreeMap<>();
-        Pattern.compile("break (\\w+) \\w+ \\d+ \\d+( .+)?")
-                .matcher(new String(snapshot, StandardCharsets.ISO_8859_1))
-                .results()
-                .forEach(line -> generations.put(Objects.requireNonNullElse(line.group(2), "the log"), line.group(1)));
-        return generations;
+        return new String(snapshot, StandardCharsets.ISO_8859_1);
     }
 
     void assertEqual(Cluster cluster) throws IOException {

@@ -24,6 +24,7 @@ import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.ExchangeGroupStart;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.PurgeTopic;
@@ -183,6 +184,7 @@ public final class BrokerRequests {
             ListLiteTopics.SPEC,
             ResetLiteOffset.SPEC,
             GetGroupLag.SPEC,
+            ExchangeGroupStart.SPEC,
             PurgeTopic.SPEC,
             SkipMessage.SPEC,
             DropDeadLetters.SPEC,

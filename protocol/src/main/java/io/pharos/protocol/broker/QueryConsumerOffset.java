@@ -27,7 +27,7 @@ public record QueryConsumerOffset(
     public static final RequestSpec<QueryConsumerOffset> SPEC =
             new RequestSpec<>(14, "QUERY_CONSUMER_OFFSET", QueryConsumerOffset::decode);
 
-    /** A field of a Pharos broker's response 22: the first offset of a queue that was added after the group had started. */
+    /** A field of a Pharos broker's response 22: the queue's first message that is newer than the group's first subscription. */
     public static final String ADDED_QUEUE_OFFSET = "pharosAddedQueueOffset";
 
     private static QueryConsumerOffset decode(Command command) {

@@ -71,10 +71,13 @@ public final class RawPullConsumer {
     /** Starts in a queue at the group's offset, and returns where. */
     public long takeOver(QueueRef queue, boolean atEndIfNew) {
         Command stored = tool.queryOffset(group, queue);
+        String start = stored.ext().get(QueryConsumerOffset.ADDED_QUEUE_OFFSET);
         long offset = 0;
         if (stored.code() == ResponseCode.SUCCESS) {
             offset = QueryConsumerOffset.Answer.from(stored.ext()).offset();
-        } else if (atEndIfNew && stored.ext().get(QueryConsumerOffset.ADDED_QUEUE_OFFSET) == null) {
+        } else if (atEndIfNew && start != null) {
+            offset = Long.parseLong(start);
+        } else if (atEndIfNew) {
             offset = GetMaxOffset.Answer.from(
                             wire.call(queue.broker(), new GetMaxOffset(queue.topic(), queue.id(), true))
                                     .ext())

@@ -18,6 +18,7 @@ public final class Group {
     private final Map<Queue, Position> positions = new LinkedHashMap<>();
     private final SortedMap<Integer, Member> members = new TreeMap<>();
     private final Retries retries = new Retries();
+    private final Starts starts = new Starts();
 
     /** The receipts of its pop consumer, valid or not, the newest first. */
     private final List<Lease> receipts = new ArrayList<>();
@@ -123,18 +124,27 @@ public final class Group {
         received.clear();
     }
 
-    /** Checks where a consumer starts in a queue. A queue that was added to a topic of the group is read whole. */
-    public void checkStart(Topic topic, Queue queue, boolean atEndIfNew, long offset) {
+    /** A consumer names a topic to the brokers of these queues. One that polls fixes the start only by a commit. */
+    public void subscribed(Topic topic, List<Queue> reached, boolean polls, long now) {
+        starts.subscribed(topic, polls ? List.of() : reached, now);
+    }
+
+    /** Checks where a consumer starts in a queue. Without an offset, one that asks for the end gets what is newer than its group's start. */
+    public void checkStart(Topic topic, Queue queue, boolean atEndIfNew, long offset, long now) {
         boolean isNew = !positions.containsKey(queue)
                 && topic.queues().stream()
                         .map(positions::get)
                         .noneMatch(other -> other != null && other.createdAt() < queue.createdAt());
-        // Offsets in only some of the older queues leave it open whether the topic is new to the group.
+        // A group that a tool has given its first offsets reads its other queues whole.
         boolean mayBeOld = offset <= queue.first() && topic.queues().stream().anyMatch(positions::containsKey);
-        Rule.START.expect(
-                "the start in " + queue.ref(),
-                queue.retained(offset),
-                atEndIfNew && isNew && !mayBeOld ? queue.end() : offset(queue));
+        long start = queue.retained(offset);
+        if (atEndIfNew && isNew && !mayBeOld) {
+            Rule.START.check(
+                    start >= starts.from(topic, queue, now) && start <= starts.to(queue),
+                    () -> "the start in " + queue.ref() + ": " + offset);
+        } else {
+            Rule.START.expect("the start in " + queue.ref(), start, offset(queue));
+        }
     }
 
     void pulled(Queue queue, List<Delivery> deliveries) {
@@ -200,10 +210,13 @@ public final class Group {
         queues.forEach(queue -> positionOrFirst(queue, now).followReset());
     }
 
-    /** Checks and adopts where the broker has started a pop consumer that asks for the end: at the first or the last message. */
-    public void startedNearEnd(Queue queue, long offset, long now) {
+    /** Checks and adopts where the broker has started a pop consumer that asks for the end: at the first message, or at its group's start, but at least at the last message. */
+    public void startedNearEnd(Topic topic, Queue queue, long offset, long now) {
+        long last = queue.end() - 1;
         Rule.START.check(
-                offset <= queue.first() || offset == queue.end() - 1,
+                offset <= queue.first()
+                        || (offset >= Math.min(last, starts.from(topic, queue, now))
+                                && offset <= Math.min(last, starts.to(queue))),
                 () -> "the start in " + queue.ref() + ": " + offset);
         positionOrFirst(queue, now).moveTo(offset);
     }
@@ -273,6 +286,7 @@ public final class Group {
 
     /** The group is new to a topic again. */
     public void forget(Topic topic) {
+        starts.forget(topic);
         topic.queues().forEach(positions::remove);
         receipts.removeIf(lease -> topic.queues().contains(lease.position().queue()));
         retries.forgotten(topic);

@@ -11,7 +11,9 @@ public enum Rule {
     ARRIVAL("A waiting message arrives once, when it is due, and never early.", "applications/timed-messages.md"),
     RECALL("A recall succeeds if its message is pending, and not after it.", "applications/timed-messages.md"),
     TRANSACTION("A transaction is open until its first decision, which holds.", "applications/transactions.md"),
-    START("A consumer starts at its group's offset, and reads an added queue whole.", "applications/consumers.md"),
+    START(
+            "A consumer starts at its group's offset, or else after the group's first subscription.",
+            "applications/consumers.md"),
     PULL("A pull delivers the messages at the consumer's position, and skips none.", "applications/consumers.md"),
     COMMIT("A commit moves the group's offset, unless it would undo a reset.", "applications/consumers.md"),
     POP("A pop delivers what the group is owed, with its retry count.", "applications/pop.md"),

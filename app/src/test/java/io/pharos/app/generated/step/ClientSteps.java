@@ -84,10 +84,11 @@ public final class ClientSteps {
             boolean fromLatest = reader.application().fromLatest();
             world.stopMembers(reader);
             Member member = reader.join(1);
+            reader.subscribed(world.model.topic(topic), List.of(), true, world.model.now());
             JavaClient.Polling consumer = client.startPolling(group, topic, fromLatest);
             for (Queue queue : queues(world)) {
                 long start = consumer.position(queue.ref());
-                reader.checkStart(world.model.topic(topic), queue, fromLatest, start);
+                reader.checkStart(world.model.topic(topic), queue, fromLatest, start, world.model.now());
                 member.startAt(queue.ref(), start);
             }
             List<Delivery> deliveries = pollToEnd(world, consumer);

@@ -48,6 +48,8 @@ public final class PopSteps {
             unstarted = new ArrayList<>(all);
             unstarted.removeIf(queue -> this.group.position(queue) != null);
             world.stopMembers(this.group);
+            // A gRPC client subscribes to all topics.
+            world.model.topics().forEach(topic -> this.group.subscribed(topic, List.of(), false, world.model.now()));
             this.group.startPopping(
                     all.stream()
                             .filter(world.model.topic(ref.topic())::isReadable)
@@ -101,7 +103,8 @@ public final class PopSteps {
                     if (kind == Clients.Kind.JAVA && unstarted.size() == queues.size() && topic.isRouted(queue)) {
                         group.committed(queue, queue.end(), true, world.model.now());
                     } else {
-                        group.startedNearEnd(queue, world.tool().offset(group.name(), queue.ref()), world.model.now());
+                        group.startedNearEnd(
+                                topic, queue, world.tool().offset(group.name(), queue.ref()), world.model.now());
                     }
                 }
             }

@@ -37,8 +37,9 @@ public final class PullSteps {
     }
 
     private static void takeOver(World world, Group group, Member member, Queue queue, boolean atEndIfNew) {
+        group.subscribed(world.model.topic(queue.ref().topic()), List.of(), true, world.model.now());
         long offset = world.client(member).takeOver(queue.ref(), atEndIfNew);
-        group.checkStart(world.model.topic(queue.ref().topic()), queue, atEndIfNew, offset);
+        group.checkStart(world.model.topic(queue.ref().topic()), queue, atEndIfNew, offset, world.model.now());
         member.startAt(queue.ref(), offset);
     }
 

@@ -18,6 +18,7 @@ import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Queue;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
+import io.pharos.app.generated.model.Topic;
 import io.pharos.base.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,8 +178,18 @@ public final class World implements AutoCloseable {
                 number,
                 group.application().polling());
         consumers.put(member, client);
-        cluster.running().forEach(broker -> client.heartbeat(broker, TOPICS));
+        heartbeat(group, member);
         return member;
+    }
+
+    private void heartbeat(Group group, Member member) {
+        cluster.running().forEach(broker -> client(member).heartbeat(broker, TOPICS));
+        for (Topic topic : model.topics()) {
+            List<Queue> reached = topic.queues().stream()
+                    .filter(queue -> isUp(queue.ref().broker()))
+                    .toList();
+            group.subscribed(topic, reached, group.application().polling(), model.now());
+        }
     }
 
     void stop(Group group, int number) {
@@ -207,7 +218,7 @@ public final class World implements AutoCloseable {
         for (Group group : model.groups()) {
             for (Member member : group.members().values()) {
                 member.reconnected();
-                cluster.running().forEach(broker -> client(member).heartbeat(broker, TOPICS));
+                heartbeat(group, member);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.position.internal.Starts;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Names;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,7 @@ final class PopOffsets {
     private final int maxQueues;
     private final MemoryAccount memory;
     private final LogLimiter logLimiter;
+    private final Executor disk;
 
     /** For each queue, the number of clients' commits that its pop state has not followed yet. Guarded by this. */
     private final Map<GroupQueue, Integer> pendingCommits = new HashMap<>();
@@ -44,7 +47,9 @@ final class PopOffsets {
             PopRules rules,
             int maxQueues,
             MemoryAccount memory,
-            LogLimiter logLimiter) {
+            LogLimiter logLimiter,
+            Executor disk) {
+        this.disk = disk;
         this.memory = memory;
         this.state = state;
         this.log = log;
@@ -61,12 +66,35 @@ final class PopOffsets {
      * @param fromOldest whether a group that is new to the topic starts at the oldest message
      */
     CompletableFuture<Void> align(List<GroupQueue> queues, boolean fromOldest) throws IOException {
+        GroupQueue unstarted = fromOldest
+                ? null
+                : queues.stream()
+                        .filter(queue -> state.find(queue) == null
+                                && committed(queue) < 0
+                                && !queue.topic().startsWith(Names.RETRY))
+                        .findFirst()
+                        .orElse(null);
+        if (unstarted == null) {
+            return seek(queues, fromOldest);
+        }
+        Starts starts = offsets.positions().starts();
+        starts.subscribed(unstarted.group(), unstarted.topic(), true);
+        return starts.settle(unstarted.group(), unstarted.topic())
+                .thenComposeAsync(
+                        settled -> {
+                            try {
+                                return seek(queues, false);
+                            } catch (IOException failure) {
+                                throw PopService.unreadable(failure);
+                            }
+                        },
+                        disk);
+    }
+
+    private CompletableFuture<Void> seek(List<GroupQueue> queues, boolean fromOldest) throws IOException {
         List<PopChange.Seek> seeks = new ArrayList<>();
-        // Queues that were added to a topic hold only messages that are newer than the group.
-        boolean skipOld =
-                !fromOldest && queues.stream().allMatch(queue -> state.find(queue) == null && committed(queue) < 0);
         for (GroupQueue queue : queues) {
-            long target = target(queue, skipOld);
+            long target = target(queue, fromOldest);
             if (target >= 0) {
                 seeks.add(new PopChange.Seek(queue, target));
             }
@@ -88,7 +116,7 @@ final class PopOffsets {
     }
 
     /** Where a queue must be moved; -1 if it is in the right place. */
-    private long target(GroupQueue queue, boolean skipOld) throws IOException {
+    private long target(GroupQueue queue, boolean fromOldest) throws IOException {
         long max = store.maxOffset(queue.topic(), queue.queueId());
         long committed = committed(queue);
         PopQueue known = state.find(queue);
@@ -101,17 +129,23 @@ final class PopOffsets {
                 return -1;
             }
         }
-        return committed >= 0 ? Math.min(committed, max) : initial(queue, skipOld);
+        return committed >= 0 ? Math.min(committed, max) : initial(queue, fromOldest);
     }
 
-    /** Source: Apache RocketMQ's {@code PopMessageProcessor.getInitOffset}. */
-    private long initial(GroupQueue queue, boolean skipOld) throws IOException {
+    /** The group's start, but at least the last message. Source of the rest: Apache RocketMQ's {@code PopMessageProcessor.getInitOffset}. */
+    private long initial(GroupQueue queue, boolean fromOldest) throws IOException {
         String topic = queue.topic();
         long min = store.minOffset(topic, queue.queueId());
         boolean young = rules.readsYoungQueuesWhole() && min == 0 && store.isInMemory(topic, queue.queueId(), 0);
-        return !skipOld || young || topic.startsWith(Names.RETRY)
-                ? min
-                : Math.max(min, store.maxOffset(topic, queue.queueId()) - 1);
+        if (fromOldest || young || topic.startsWith(Names.RETRY)) {
+            return min;
+        }
+        long last = store.maxOffset(topic, queue.queueId()) - 1;
+        long start = offsets.positions()
+                .starts()
+                .offset(queue.group(), topic, queue.queueId())
+                .orElse(last);
+        return Math.max(min, Math.min(start, last));
     }
 
     /** Moves a queue to an offset that a client has committed. One after the cursor is left to {@link #align}, unless there are receipts to discard. */

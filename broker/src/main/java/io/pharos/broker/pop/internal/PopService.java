@@ -101,8 +101,8 @@ public final class PopService implements MasterService {
                 .countBy(state::queueCount);
         MemoryAccount leases = memory.open("pop_leases", MemoryBudget.Kind.STORED, RETAINED_PER_LEASE)
                 .countBy(state::leaseCount);
-        PopOffsets popOffsets =
-                new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, queues, setup.logLimiter);
+        PopOffsets popOffsets = new PopOffsets(
+                state, log, offsets, store, rules, setup.limits.queues, queues, setup.logLimiter, setup.disk);
         context = new PopContext(state, log, popOffsets, polls, rules, setup, leases, new AtomicInteger());
         quota = polls.newQuota("waiting_pops", setup.limits.polls, RETAINED_PER_POLL);
     }

@@ -32,11 +32,13 @@ public final class Decisions {
      *
      * @param validTo offsets up to this one mean the same to the caller as they do in the queue now
      * @param isContinuation whether the offset is known to continue the caller's own deliveries, and so is no rewind
+     * @param owedFrom where a caller that starts at the end for lack of an offset should start; otherwise its own offset
      */
-    public record Claim(Kind kind, Client client, long offset, long validTo, boolean isContinuation, Buffer buffer) {
-        /** The claim of a caller that has finished all messages before its offset. */
+    public record Claim(
+            Kind kind, Client client, long offset, long validTo, boolean isContinuation, Buffer buffer, long owedFrom) {
+        /** The claim of a caller that has chosen its offset, and has finished all messages before it. */
         public Claim(Kind kind, Client client, long offset, long validTo, boolean isContinuation) {
-            this(kind, client, offset, validTo, isContinuation, Buffer.EMPTY);
+            this(kind, client, offset, validTo, isContinuation, Buffer.EMPTY, offset);
         }
     }
 
@@ -61,6 +63,9 @@ public final class Decisions {
         }
         if (claim.offset > safeTo) {
             return new Step<>(position, Optional.of(moveBack(claim, stored, safeTo)));
+        }
+        if (claim.owedFrom < claim.offset) {
+            return new Step<>(position, Optional.of(new Redirect(claim.owedFrom, Reason.STARTS_TOO_LATE, false)));
         }
         if (claim.kind != Kind.PUSH) {
             return new Step<>(position.seek(claim.offset), Optional.empty());

@@ -18,9 +18,10 @@ public interface Positions {
      * Decides on a pull, and returns null if it is served.
      *
      * @param isContinuation see {@link Decisions.Claim}
+     * @param subscribedMillis since when a broadcasting caller has subscribed; {@link Long#MAX_VALUE} if that is not known
      */
     @Nullable
-    Redirect pull(Caller caller, long offset, boolean isContinuation, Decisions.Buffer buffer);
+    Redirect pull(Caller caller, long offset, boolean isContinuation, Decisions.Buffer buffer, long subscribedMillis);
 
     /**
      * Decides on a commit. Pops continue at an accepted offset.
@@ -30,7 +31,9 @@ public interface Positions {
      */
     CommitResult commit(Caller caller, long offset, boolean isContinuation, boolean isPeriodic);
 
-    StartingGroups startingGroups();
+    Starts starts();
+
+    EndLookups endLookups();
 
     /** Records that a connection has received a queue's messages up to before {@code next}. */
     void delivered(long connectionId, String group, String topic, int queueId, long next);

@@ -15,4 +15,19 @@ public interface QueueEnds {
     default int queueIdLimit(String topic) {
         return -1;
     }
+
+    /** The offset of a queue's first message that was stored at or after a time. */
+    default long firstSince(String topic, int queueId, long millis) {
+        return 0;
+    }
+
+    /** The offset of the log's oldest record. */
+    default long logStart() {
+        return 0;
+    }
+
+    /** The log offset up to which messages are readable; {@link Start#BY_TIME} without a log. */
+    default long logEnd() {
+        return Start.BY_TIME;
+    }
 }

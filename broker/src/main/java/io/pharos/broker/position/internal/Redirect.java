@@ -19,6 +19,8 @@ public record Redirect(long offset, Reason reason, boolean dropsBuffer, boolean 
         /** The offset may be one of lost messages, or of a deleted topic. */
         MESSAGES_LOST,
         /** Another member has consumed the messages there. */
-        CONSUMED_MEANWHILE
+        CONSUMED_MEANWHILE,
+        /** The consumer starts at the end, although it is owed earlier messages. */
+        STARTS_TOO_LATE
     }
 }

@@ -112,8 +112,8 @@ class DecisionsTest {
 
     @Test
     void pushConsumerAtTheTargetOfAResetDropsItsUnfinishedMessagesOnce() {
-        Claim waiting = new Claim(PUSH, Client.LIBRARY, 30, VALID, false, Buffer.UNKNOWN);
-        Claim blocked = new Claim(PUSH, Client.LIBRARY, 30, VALID, false, Buffer.UNFINISHED);
+        Claim waiting = new Claim(PUSH, Client.LIBRARY, 30, VALID, false, Buffer.UNKNOWN, 30);
+        Claim blocked = new Claim(PUSH, Client.LIBRARY, 30, VALID, false, Buffer.UNFINISHED, 30);
 
         var released = Decisions.pull(Position.resetTo(30), waiting, END);
         var dropped = Decisions.pull(released.position(), blocked, END);

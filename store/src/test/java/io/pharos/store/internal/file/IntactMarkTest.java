@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,5 +79,19 @@ class IntactMarkTest {
         run().set(10, false);
 
         assertThat(run().proves(10)).isFalse();
+    }
+
+    /** Never change the layout. */
+    @Test
+    void storedMarkKeepsItsMeaning() throws IOException {
+        Map<String, Object> abort = Files.readAttributes(root.resolve("abort"), "unix:dev,ino,ctime");
+        String lines = "first\n{ctime=" + abort.get("ctime") + ", dev=" + abort.get("dev") + ", ino=" + abort.get("ino")
+                + "}\n";
+        Files.writeString(root.resolve("intact"), "\0\0\0\0\0\0\1\0" + lines);
+
+        IntactMark next = run();
+
+        assertThat(next.proves(256)).isTrue();
+        assertThat(next.proves(255)).isFalse();
     }
 }

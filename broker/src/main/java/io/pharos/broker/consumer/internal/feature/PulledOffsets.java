@@ -122,7 +122,11 @@ final class PulledOffsets implements Progress, PullPositions {
     private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale, Buffer ifBehind) {
         long finishedTo = pull.has(PullMessage.COMMIT) ? pull.commitOffset() : 0;
         Buffer buffer = finishedTo >= pull.queueOffset() ? Buffer.EMPTY : ifBehind;
-        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer);
+        Member member = caller.kind() == Caller.Kind.BROADCAST
+                ? clients.member(caller.group(), caller.connection().id())
+                : null;
+        long subscribedMillis = member == null ? Long.MAX_VALUE : member.subscribedMillis();
+        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer, subscribedMillis);
         if (redirect != null && redirect.crossesBreak() && logLimiter.allows()) {
             LOG.warn(
                     "consumer moved back because its offset is from before a break group=[{}] topic=[{}] queue=[{}]"

@@ -45,13 +45,23 @@ final class OffsetLookups {
             return handler.get().thenApply(reply -> {
                 positions.lookedUp(
                         exchange.connection(), group, queue.topic(), queue.queueId(), generation, offsetIn(reply));
+                long connectionId = exchange.connection().id();
+                if (request instanceof GetMinOffset) {
+                    positions.endLookups().lookedUpFirst(connectionId, queue.topic(), queue.queueId());
+                } else if (request instanceof GetMaxOffset) {
+                    positions.endLookups().lookedUpEnd(connectionId, queue.topic(), queue.queueId(), offsetIn(reply));
+                }
                 return reply;
             });
         });
     }
 
-    /** The four responses have the same header. */
+    /** The four responses have the same header. One without an offset may name the group's start instead. */
     private static long offsetIn(Reply reply) {
+        String start = reply.ext().get(QueryConsumerOffset.ADDED_QUEUE_OFFSET);
+        if (start != null) {
+            return Long.parseLong(start);
+        }
         return reply.code() == ResponseCode.SUCCESS
                 ? GetMaxOffset.Answer.from(reply.ext()).offset()
                 : 0;

@@ -20,7 +20,6 @@ import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.ReplayedDeletions;
-import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -69,10 +68,7 @@ public final class OffsetsFeature implements Feature {
         broker.state(offsets.replicated());
         broker.masterService(offsets.replicated());
         broker.extend(ReplayedDeletions.class, offsets.replicated()::forgetTopic);
-        topics.onChange(topic -> {
-            TopicConfig now = topics.find(topic);
-            offsets.positions().startingGroups().topicChanged(topic, now == null ? 0 : now.readQueues());
-        });
+        broker.extensionPoint(offsets.positions().starts().peers());
         broker.onConfigure(next -> rescheduleMaintenance(next, false));
         broker.onStart(() -> {
             rescheduleMaintenance(config.get(), true);

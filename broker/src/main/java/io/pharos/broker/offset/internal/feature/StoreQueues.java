@@ -49,6 +49,21 @@ public final class StoreQueues implements Queues, QueueEnds {
     }
 
     @Override
+    public long firstSince(String topic, int queueId, long millis) {
+        return offsetByTime(topic, queueId, millis, true);
+    }
+
+    @Override
+    public long logStart() {
+        return store.log().start();
+    }
+
+    @Override
+    public long logEnd() {
+        return store.log().confirmed();
+    }
+
+    @Override
     public long reached(String topic, int queueId) {
         return store.log().queueEndAtLeast(topic, queueId);
     }

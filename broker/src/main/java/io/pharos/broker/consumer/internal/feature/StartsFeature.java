@@ -1,0 +1,103 @@
+package io.pharos.broker.consumer.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.replica;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.Member;
+import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.position.internal.Start;
+import io.pharos.broker.position.internal.StartPeers;
+import io.pharos.broker.position.internal.Starts;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.Membership;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.group.ExchangeGroupStart;
+import io.pharos.protocol.route.Names;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Handler;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Fixes where a group starts when its subscription arrives, on all broker groups of the topic. A gRPC client's settings arrive as a heartbeat too. */
+public final class StartsFeature implements Feature {
+    private final Offsets offsets;
+    private final Starts starts;
+    private final Topics topics;
+    private final Clients clients;
+    private final StartExchange peers;
+    private final Clock clock;
+
+    public StartsFeature(
+            FeatureContext context, Offsets offsets, Topics topics, Clients clients, ClusterClient cluster) {
+        this.offsets = offsets;
+        this.topics = topics;
+        this.clients = clients;
+        starts = offsets.positions().starts();
+        clock = context.clock();
+        peers = new StartExchange(cluster, context.config().get().get(BrokerKeys.BROKER_NAME), clock, context.timer());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.extend(StartPeers.class, peers);
+        broker.requests(replica(ExchangeGroupStart.SPEC, Action.UPDATE))
+                .onEventLoop(ExchangeGroupStart.SPEC, Handler.answering((request, exchange) -> exchange(request)))
+                .intercept(HeartBeat.SPEC.code(), this::heartbeat);
+    }
+
+    private Reply exchange(ExchangeGroupStart request) {
+        long now = clock.wallMillis();
+        ExchangeGroupStart.Moment offered = request.start();
+        if (offered != null) {
+            starts.offer(request.group(), request.topic(), Start.reported(offered.millis(), offered.ageMillis(), now));
+        }
+        Start known = starts.find(request.group(), request.topic());
+        return known == null
+                ? Reply.OK
+                : Reply.ok(StartExchange.momentOf(known, now).toExt());
+    }
+
+    private CompletionStage<Reply> heartbeat(
+            Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        long arrivalMillis = clock.wallMillis();
+        ByteBuffer encoded = ((HeartBeat) request).body().duplicate();
+        CompletionStage<Reply> reply = handler.get();
+        HeartBeatBody body = HeartBeatBody.decode(encoded, skipped -> {});
+        for (String group : body.consumerGroups().keySet()) {
+            Member member = clients.member(group, exchange.connection().id());
+            if (member != null && !member.membership().isBroadcasting()) {
+                boolean isNew = member.subscribedMillis() >= arrivalMillis;
+                member.subscriptions().keySet().stream()
+                        .filter(topic -> !topic.startsWith(Names.RETRY))
+                        .forEach(topic -> subscribed(member.membership(), topic, isNew));
+            }
+        }
+        return reply;
+    }
+
+    private void subscribed(Membership member, String topic, boolean isNew) {
+        boolean pops = "CONSUME_POP".equals(member.consumeType());
+        if (topics.find(topic) == null || !offsets.replicated().isMaster()) {
+            // A consumer that pulls sends its heartbeat to each master. A gRPC consumer may know only this broker.
+            if (pops && isNew && starts.find(member.group(), topic) == null) {
+                long now = clock.wallMillis();
+                peers.announce(member.group(), topic, Start.reported(now, 0, now));
+            }
+        } else if (pops || member.isPushed()) {
+            starts.subscribed(member.group(), topic, true);
+        } else if (isNew) {
+            starts.restarted(member.group(), topic);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.pharos.broker.offset;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.feature.internal.ExtensionPoint;
+import io.pharos.broker.position.internal.QueueEnds;
+import io.pharos.broker.position.internal.Start;
+import io.pharos.broker.position.internal.StartPeers;
+import io.pharos.broker.position.internal.Starts;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.route.Names;
+import io.pharos.remoting.LogLimiter;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records the groups' starts, and agrees on the earliest with the other broker groups. Thread-safe. */
+final class GroupStarts implements Starts {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupStarts.class);
+
+    private static final StartPeers NO_PEERS = (group, topic, own) -> CompletableFuture.completedFuture(List.of());
+
+    /** What fits into a stored line. */
+    private static final Pattern NAME = Pattern.compile("\\S{1,255}");
+
+    final StartTable table;
+
+    private final ExtensionPoint<StartPeers> peers = new ExtensionPoint<>(StartPeers.class);
+    private final Offsets offsets;
+    private final ProgressTable progress;
+    private final OffsetQuota quota;
+    private final QueueBounds bounds;
+    private final QueueEnds ends;
+    private final Clock clock;
+    private final LogLimiter logLimiter;
+
+    GroupStarts(
+            Offsets offsets,
+            ProgressTable progress,
+            OffsetQuota quota,
+            QueueBounds bounds,
+            QueueEnds ends,
+            Clock clock) {
+        this.offsets = offsets;
+        this.progress = progress;
+        this.quota = quota;
+        this.bounds = bounds;
+        this.ends = ends;
+        this.clock = clock;
+        table = new StartTable(offsets::logHistory);
+        logLimiter = new LogLimiter(clock, "starts of groups", Duration.ofSeconds(10), 5);
+    }
+
+    @Override
+    public void subscribed(String group, String topic, boolean keepsOffsets) {
+        GroupTopic key = new GroupTopic(group, topic);
+        if (find(key) == null && record(key, keepsOffsets, false) && keepsOffsets) {
+            CompletableFuture<?> unused = settle(group, topic);
+        }
+    }
+
+    @Override
+    public void restarted(String group, String topic) {
+        record(new GroupTopic(group, topic), false, true);
+    }
+
+    private synchronized boolean record(GroupTopic key, boolean isBinding, boolean replaces) {
+        if (find(key) != null || (!isBinding && !replaces && table.find(key) != null)) {
+            return false;
+        }
+        long now = clock.wallMillis();
+        return put(key, new Start(ends.logEnd(), now, now, isBinding));
+    }
+
+    /** A retry topic is always read whole. */
+    private boolean isRecordedHere(String topic) {
+        return offsets.isMaster() && !topic.startsWith(Names.RETRY) && bounds.exists(topic, 0);
+    }
+
+    private boolean put(GroupTopic key, Start start) {
+
+        if (!isRecordedHere(key.topic()) || !NAME.matcher(key.group()).matches()) {
+            return false;
+        }
+        if (table.find(key) == null && !quota.hasRoomForStart(table.size())) {
+            if (logLimiter.allows()) {
+                LOG.warn(
+                        "start of a group not recorded; delete unused groups, or raise PHAROS_HEAP group=[{}] topic=[{}]",
+                        Quoted.bounded(key.group()),
+                        Quoted.bounded(key.topic()));
+            }
+            return false;
+        }
+        table.put(key, start);
+        quota.countStarts(table.size());
+        return true;
+    }
+
+    @Override
+    public @Nullable Start find(String group, String topic) {
+        return find(new GroupTopic(group, topic));
+    }
+
+    private @Nullable Start find(GroupTopic key) {
+        Start recorded = table.find(key);
+        if (recorded != null && recorded.isBinding()) {
+            return recorded;
+        }
+        if (!hasOffsets(key)) {
+            return null;
+        }
+        return recorded == null ? Start.BEFORE_ALL : recorded.binding();
+    }
+
+    private boolean hasOffsets(GroupTopic key) {
+        Progress committed = progress.find(key);
+        return committed != null && !committed.isEmpty();
+    }
+
+    @Override
+    public synchronized void offer(String group, String topic, Start start) {
+        GroupTopic key = new GroupTopic(group, topic);
+        Start own = find(key);
+        // A broker group that a tool has given offsets knows less than one where the group has consumed.
+        boolean isGuess = start.millis() == Start.BEFORE_ALL.millis() && hasOffsets(key);
+        if (own == null || (start.millis() < own.millis() && !isGuess)) {
+            put(key, start);
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> settle(String group, String topic) {
+        StartPeers others = isRecordedHere(topic) ? peers.orElse(NO_PEERS) : NO_PEERS;
+        return others.exchange(group, topic, find(group, topic))
+                .thenAccept(starts -> starts.forEach(start -> offer(group, topic, start)));
+    }
+
+    @Override
+    public OptionalLong offset(String group, String topic, int queueId) {
+        Start start = find(group, topic);
+        if (start == null || !bounds.exists(topic, queueId)) {
+            return OptionalLong.empty();
+        }
+        // The log offset is exact, but only the time finds a message that has moved to tiered storage.
+        return OptionalLong.of(
+                start.logOffset() >= ends.logStart()
+                        ? ends.endBefore(topic, queueId, start.logOffset())
+                        : ends.firstSince(topic, queueId, start.localMillis()));
+    }
+
+    @Override
+    public ExtensionPoint<StartPeers> peers() {
+        return peers;
+    }
+}

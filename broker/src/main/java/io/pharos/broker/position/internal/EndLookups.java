@@ -1,0 +1,92 @@
+package io.pharos.broker.position.internal;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pharos.base.Clock;
+import java.time.Duration;
+
+/**
+ * Recognizes one of Apache RocketMQ's consumers that starts at the end of a queue because it has found no offset. It looks up
+ * that end, and sends its first pull there. Only this shows its choice: the heartbeat of a lite pull consumer always names
+ * the end. Thread-safe.
+ */
+public final class EndLookups {
+    /** About 5 MB for each cache. A consumer that is forgotten starts where it has asked to. */
+    private static final int CAPACITY = 50_000;
+
+    private static final long SEEKING = -1;
+    private static final long READING = -1;
+
+    /** For each connection and queue, the last end that it has looked up, or {@link #SEEKING}. */
+    private final Cache<Long, Long> ends;
+
+    /** For each connection, group and queue, the group's start, or {@link #READING} once a pull was served. */
+    private final Cache<Long, Long> readers;
+
+    public EndLookups(Clock clock) {
+        ends = cache(clock).expireAfterWrite(Duration.ofMinutes(1)).build();
+        readers = cache(clock).expireAfterAccess(Duration.ofMinutes(10)).build();
+    }
+
+    private static Caffeine<Object, Object> cache(Clock clock) {
+        return Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(clock::monotonicNanos)
+                .maximumSize(CAPACITY);
+    }
+
+    /** A connection was told that its group has no offset in a queue, where the group is owed the messages from {@code start} on. */
+    public void offsetNotFound(long connectionId, String group, String topic, int queueId, long start) {
+        readers.put(key(connectionId, group, topic, queueId), start);
+    }
+
+    /** A lite pull consumer looks up the first offset and the end before it seeks. */
+    public void lookedUpFirst(long connectionId, String topic, int queueId) {
+        ends.put(key(connectionId, "", topic, queueId), SEEKING);
+    }
+
+    public void lookedUpEnd(long connectionId, String topic, int queueId, long end) {
+        ends.asMap().merge(key(connectionId, "", topic, queueId), end, (old, next) -> old == SEEKING ? old : next);
+    }
+
+    /** Whether a pull is the caller's first in its queue, and at the end that it has looked up. */
+    public boolean startsAtEnd(Caller caller, long offset) {
+        if (!isLibrary(caller)) {
+            return false;
+        }
+        Long reader = readers.getIfPresent(key(caller, caller.group()));
+        if (reader != null && reader == READING) {
+            return false;
+        }
+        Long end = ends.getIfPresent(key(caller, ""));
+        return end != null && end == offset;
+    }
+
+    /** The start that was noted when the caller found no offset; otherwise {@link Position#NO_OFFSET}. */
+    public long startOf(Caller caller) {
+        Long start = readers.getIfPresent(key(caller, caller.group()));
+        return start == null || start == READING ? Position.NO_OFFSET : start;
+    }
+
+    public void served(Caller caller) {
+        if (isLibrary(caller)) {
+            long key = key(caller, caller.group());
+            Long reader = readers.getIfPresent(key);
+            if (reader == null || reader != READING) {
+                readers.put(key, READING);
+            }
+        }
+    }
+
+    private static boolean isLibrary(Caller caller) {
+        return caller.client() == Caller.Client.LIBRARY || caller.client() == Caller.Client.LIBRARY_WITH_FIXED_FILE;
+    }
+
+    private static long key(Caller caller, String group) {
+        return key(caller.connection().id(), group, caller.topic(), caller.queueId());
+    }
+
+    private static long key(long connectionId, String group, String topic, int queueId) {
+        return Hashes.of(connectionId << Integer.SIZE | queueId, group, topic);
+    }
+}

@@ -1,0 +1,29 @@
+package io.pharos.broker.position.internal;
+
+/**
+ * The moment at which a group first subscribed to a topic. In each queue where it has no offset, it is owed the later messages.
+ *
+ * @param logOffset the end of this broker group's log at that moment; {@link #BY_TIME} if another broker group has recorded it
+ * @param millis by the clock of the broker that has recorded it; all broker groups order starts by this
+ * @param localMillis by this broker's clock
+ * @param isBinding whether the group is known to keep its offsets on the brokers. A polling consumer that never commits wants the
+ *     end each time
+ */
+public record Start(long logOffset, long millis, long localMillis, boolean isBinding) {
+    public static final long BY_TIME = -1;
+
+    /** Stands in for the start of a group whose offsets an earlier build, Apache RocketMQ or a tool has stored. It skips nothing. */
+    public static final Start BEFORE_ALL = new Start(0, 0, 0, true);
+
+    /**
+     * Another broker group's start. Its time is too late if that clock is ahead, and its age if the request was slow, so the
+     * earlier of the two counts.
+     */
+    public static Start reported(long millis, long ageMillis, long nowMillis) {
+        return new Start(BY_TIME, millis, Math.min(millis, nowMillis - ageMillis), true);
+    }
+
+    public Start binding() {
+        return new Start(logOffset, millis, localMillis, true);
+    }
+}

@@ -1,0 +1,34 @@
+package io.pharos.broker.position.internal;
+
+import io.pharos.broker.feature.internal.ExtensionPoint;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Where each group starts in its topics. Only a master records a {@link Start}. Thread-safe. */
+public interface Starts {
+    /**
+     * Records that a group consumes a topic, unless it has a start there.
+     *
+     * @param keepsOffsets whether the consumer is known to commit, as one is that does not poll
+     */
+    void subscribed(String group, String topic, boolean keepsOffsets);
+
+    /** A consumer starts anew, which replaces a start that is not binding. */
+    void restarted(String group, String topic);
+
+    /** The group's binding start, if this broker knows one. */
+    @Nullable
+    Start find(String group, String topic);
+
+    /** Adopts another broker group's start if it is the earlier one. */
+    void offer(String group, String topic, Start start);
+
+    /** Completes once the reachable broker groups of the topic agree on the group's start. Never fails. */
+    CompletableFuture<?> settle(String group, String topic);
+
+    /** The first message of a queue that is newer than the group's binding start; empty without one. May block. */
+    OptionalLong offset(String group, String topic, int queueId);
+
+    ExtensionPoint<StartPeers> peers();
+}
