@@ -30,8 +30,14 @@ public final class Message {
     private final @Nullable String tag;
     private final List<String> keys;
     private final Map<String, String> properties;
-    private final @Nullable String orderingKey;
+    private final Ordering ordering;
     private final Timing timing;
+
+    /** {@code inheritedKey} is that of a received message. */
+    private record Ordering(
+            @Nullable String ownKey, @Nullable String inheritedKey) {
+        static final Ordering NONE = new Ordering(null, null);
+    }
 
     /** At most one member is set. */
     private record Timing(
@@ -45,14 +51,14 @@ public final class Message {
             @Nullable String tag,
             List<String> keys,
             Map<String, String> properties,
-            @Nullable String orderingKey,
+            Ordering ordering,
             Timing timing) {
         this.topic = topic;
         this.body = body;
         this.tag = tag;
         this.keys = keys;
         this.properties = properties;
-        this.orderingKey = orderingKey;
+        this.ordering = ordering;
         this.timing = timing;
     }
 
@@ -68,7 +74,7 @@ public final class Message {
 
     private static Message owning(String topic, byte[] body) {
         Arguments.require(body.length > 0, "the body is empty, which brokers reject; send at least one byte");
-        return new Message(Arguments.topic(topic), body, null, List.of(), Map.of(), null, Timing.NOW);
+        return new Message(Arguments.topic(topic), body, null, List.of(), Map.of(), Ordering.NONE, Timing.NOW);
     }
 
     /** Sets the tag that consumers filter by. */
@@ -77,7 +83,7 @@ public final class Message {
         Arguments.require(
                 !value.contains("||") && value.equals(value.trim()),
                 "no subscription can match a tag with '||' or surrounding spaces; remove them");
-        return new Message(topic, body, value, keys, properties, orderingKey, timing);
+        return new Message(topic, body, value, keys, properties, ordering, timing);
     }
 
     /** Sets the keys that the message can be looked up by. They do not affect order. */
@@ -88,7 +94,7 @@ public final class Message {
                     key.indexOf(' ') < 0,
                     "a key cannot contain a space, which separates keys; pass several keys instead");
         }
-        return new Message(topic, body, tag, List.of(values), properties, orderingKey, timing);
+        return new Message(topic, body, tag, List.of(values), properties, ordering, timing);
     }
 
     /** Adds or replaces an application property. */
@@ -100,12 +106,13 @@ public final class Message {
         }
         Map<String, String> all = new LinkedHashMap<>(properties);
         all.put(name, value);
-        return new Message(topic, body, tag, keys, Collections.unmodifiableMap(all), orderingKey, timing);
+        return new Message(topic, body, tag, keys, Collections.unmodifiableMap(all), ordering, timing);
     }
 
     /**
-     * Adds the application properties of a received message, and keeps those that this message has. It leaves out the
-     * idempotency key, which would make this message a duplicate, and also the priority and the failure cause.
+     * Adds the application properties and the ordering key of a received message, and keeps those that this message has.
+     * It leaves out the idempotency key, which would make this message a duplicate, and also the priority and the failure
+     * cause. A priority or a lite topic of this message replaces that ordering key.
      */
     public Message withPropertiesOf(ReceivedMessage source) {
         Message copy = this;
@@ -115,13 +122,17 @@ public final class Message {
                 copy = copy.withProperty(name, property.getValue());
             }
         }
-        return copy;
+        String key = source.orderingKey().orElse(ordering.inheritedKey);
+        return new Message(topic, body, tag, keys, copy.properties, new Ordering(ordering.ownKey, key), timing);
     }
 
-    /** Messages of one producer with the same ordering key go to one queue, in the order of the send calls. */
+    /**
+     * Messages of one producer with the same ordering key go to one queue, in the order of the send calls. A transactional
+     * message counts as sent at its commit, and a delayed one when it is due.
+     */
     public Message withOrderingKey(String value) {
         checkText("ordering key", value);
-        return new Message(topic, body, tag, keys, properties, value, timing);
+        return new Message(topic, body, tag, keys, properties, new Ordering(value, null), timing);
     }
 
     /**
@@ -158,14 +169,14 @@ public final class Message {
     /** Delays delivery by one of the broker's levels: by default 1 (1 s) to 18 (2 h). 0 means no delay. */
     public Message withDelayLevel(int level) {
         Arguments.inRange("delay level", level, 0, Integer.MAX_VALUE);
-        return new Message(topic, body, tag, keys, properties, orderingKey, new Timing(level, null, null));
+        return new Message(topic, body, tag, keys, properties, ordering, new Timing(level, null, null));
     }
 
     /** Delays delivery by any time up to the broker's {@code timerMaxDelaySec}. Replaces a delay level or a delivery time. */
     public Message withDelay(Duration delay) {
         Arguments.require(
                 !delay.isNegative() && delay.compareTo(MAX_DELAY) <= 0, "the delay must be between 0 and 10 years");
-        return new Message(topic, body, tag, keys, properties, orderingKey, new Timing(0, delay, null));
+        return new Message(topic, body, tag, keys, properties, ordering, new Timing(0, delay, null));
     }
 
     /** Delivers at a time on the broker's clock; at once if it has passed. Replaces a delay level or a delay. */
@@ -173,7 +184,7 @@ public final class Message {
         Arguments.require(
                 !time.isBefore(Instant.EPOCH) && time.isBefore(MAX_TIME),
                 "the delivery time must be in the years 1970 to 9999");
-        return new Message(topic, body, tag, keys, properties, orderingKey, new Timing(0, null, time));
+        return new Message(topic, body, tag, keys, properties, ordering, new Timing(0, null, time));
     }
 
     /** The topic, without a namespace. */
@@ -208,7 +219,11 @@ public final class Message {
 
     /** The key that selects the queue, so that messages with the same key stay in order. */
     public Optional<String> orderingKey() {
-        return Optional.ofNullable(orderingKey);
+        boolean inherits = ordering.ownKey == null
+                && ordering.inheritedKey != null
+                && priority().isEmpty()
+                && liteTopic().isEmpty();
+        return Optional.ofNullable(inherits ? ordering.inheritedKey : ordering.ownKey);
     }
 
     /** The key by which a deduplicated topic detects a repeat. */

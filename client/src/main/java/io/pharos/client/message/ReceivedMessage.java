@@ -3,6 +3,7 @@ package io.pharos.client.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.client.error.CorruptMessageException;
+import io.pharos.client.internal.ClientProperties;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.lite.LiteTopics;
@@ -76,6 +77,11 @@ public interface ReceivedMessage {
     /** The idempotency key that it was sent with. */
     default Optional<String> idempotencyKey() {
         return property(Deduplication.IDEMPOTENCY_KEY);
+    }
+
+    /** The ordering key that it was sent with. gRPC clients call it the message group. */
+    default Optional<String> orderingKey() {
+        return property(ClientProperties.ORDERING_KEY);
     }
 
     /** The tag that it was sent with. */

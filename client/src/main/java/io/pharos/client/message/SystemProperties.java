@@ -1,5 +1,6 @@
 package io.pharos.client.message;
 
+import io.pharos.client.internal.ClientProperties;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import java.util.Set;
@@ -33,15 +34,17 @@ final class SystemProperties {
             "INNER_MULTI_DISPATCH",
             "INNER_NUM",
             "INNER_BASE",
-            "__SHARDINGKEY");
+            ClientProperties.ORDERING_KEY);
 
-    /** Brokers add these to timed and transactional messages. */
+    /** Brokers and clients add these to timed and transactional messages. */
     static final Set<String> ADDED = Set.of(
             "TIMER_OUT_MS",
             "TIMER_ENQUEUE_MS",
             "TIMER_DEQUEUE_MS",
             "__transactionId__",
             "TRANSACTION_CHECK_TIMES",
+            ClientProperties.TRANSACTION_DATABASE,
+            ClientProperties.REMAINING_DELAY,
             LiteTopics.PROPERTY,
             LiteTopics.OFFSET);
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.base.Clock;
 import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.internal.ClientProperties;
 import io.pharos.client.message.Message;
 import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.message.MessageProperties;
@@ -101,7 +102,7 @@ final class MessageEncoder {
         }
         StringBuilder text = new StringBuilder(32);
         message.tag().ifPresent(tag -> MessageProperties.append(text, MessageProperties.TAGS, tag));
-        message.orderingKey().ifPresent(key -> MessageProperties.append(text, "__SHARDINGKEY", key));
+        message.orderingKey().ifPresent(key -> MessageProperties.append(text, ClientProperties.ORDERING_KEY, key));
         if (!message.keys().isEmpty()) {
             MessageProperties.append(text, MessageProperties.KEYS, String.join(" ", message.keys()));
         }

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends messages to any topic, at least once. Thread-safe; share one, because concurrent sends are batched.
  *
- * <p>Every send blocks while the buffer is full. Using a closed producer throws {@link IllegalStateException}.
+ * <p>Every send blocks while the buffer is full, or while a {@link Transaction} of its ordering key is unconfirmed. Using a closed producer throws {@link IllegalStateException}.
  */
 public final class Producer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
@@ -68,6 +68,7 @@ public final class Producer implements AutoCloseable {
     private final Requests requests;
     private final Scheduler.Cancellation releaseTimer;
     private final @Nullable TransactionChecks checks;
+    private final @Nullable Decisions decisions;
 
     Producer(
             ClientContext context,
@@ -85,6 +86,7 @@ public final class Producer implements AutoCloseable {
         heartbeatGuard = new Guard(context.scheduler());
         masters = new Masters(context);
         checks = checker == null ? null : new TransactionChecks(context, settings.group(), checker, masters, observer);
+        decisions = checks == null ? null : new Decisions(context, checks);
         String clientId = context.newClientId();
         requests = new Requests(context.scheduler(), clientId);
         RequestTable.Builder handlers = RequestTable.builder();
@@ -159,32 +161,33 @@ public final class Producer implements AutoCloseable {
         return open(message, false);
     }
 
-    private Transaction open(Message message, boolean holdsChecks) {
-        if (checks == null) {
+    private Transaction open(Message original, boolean holdsChecks) {
+        if (checks == null || decisions == null) {
             throw new IllegalStateException("transactions need a checker; set ProducerBuilder.transactionChecker");
         }
         Arguments.require(
-                !MessageEncoder.isDelayed(message), "a transactional message cannot be delayed; remove the delay");
+                !MessageEncoder.isDelayed(original), "a transactional message cannot be delayed; remove the delay");
+        Message message = checks.beginning(original);
         track(message.topic());
         PendingSend send = enqueue(message, true, true);
         if (holdsChecks) {
             checks.hold(send.id());
         }
-        Runnable onEnd = () -> checks.ended(send.id());
         SendReceipt receipt;
         try {
             receipt = Futures.join(send.future);
         } catch (PharosException failure) {
-            onEnd.run();
+            checks.ended(send.id());
             throw failure;
         }
         SendMessage.Answer half = Objects.requireNonNull(send.response);
         String topic = context.namespace().wrap(message.topic());
         String storedAt = Objects.requireNonNull(send.storedAt);
         long physicalOffset = MessageId.parse(half.msgId()).physicalOffset();
-        Transaction transaction = new Transaction(
-                receipt,
-                onEnd,
+        String name = message.topic();
+        Decisions.Pending pending = decisions.open(
+                receipt.messageId(),
+                message,
                 commit -> rpc.callChecked(
                                 masters.known(topic, receipt.queue().brokerName())
                                         .orElse(storedAt),
@@ -198,8 +201,9 @@ public final class Producer implements AutoCloseable {
                                         receipt.messageId()),
                                 context.requestTimeout())
                         .thenRun(() -> observer.transactionEnded(
-                                settings.group(), message.topic(), receipt.messageId(), storedAt, commit, false)));
-        return checks.begun(transaction);
+                                settings.group(), name, receipt.messageId(), storedAt, commit, false)));
+        return checks.begun(
+                new Transaction(receipt, () -> UnqueuedMessage.half(send.message, receipt.queue()), pending));
     }
 
     /**
@@ -340,6 +344,9 @@ public final class Producer implements AutoCloseable {
                 return;
             }
             buffer.flush().join();
+            if (decisions != null) {
+                decisions.close();
+            }
             heartbeatTimer.cancel();
             releaseTimer.cancel();
             requests.close();
@@ -381,6 +388,9 @@ public final class Producer implements AutoCloseable {
             send.observed = observed;
             // Brokers name their cluster, which a reply needs, only in a message that is sent alone.
             send.solo |= Requests.isRequest(message);
+            if (decisions != null && !half) {
+                decisions.awaitCommitsBefore(message, settings.sendTimeout());
+            }
             TopicSender sender = senderOf(message.topic());
             buffer.acquire(send, completions.isCallbackThread() ? 0 : timeoutNanos);
             if (half) {

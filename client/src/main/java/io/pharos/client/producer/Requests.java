@@ -66,7 +66,7 @@ final class Requests {
             String id = MessageProperties.get(push.reply().properties(), CORRELATION_ID);
             CompletableFuture<ReceivedMessage> waiting = id == null ? null : pending.get(id);
             if (waiting != null) {
-                waiting.complete(new ReplyMessage(push));
+                waiting.complete(UnqueuedMessage.reply(push));
             }
             return Reply.OK;
         }));

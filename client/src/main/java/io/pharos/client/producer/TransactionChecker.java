@@ -1,5 +1,6 @@
 package io.pharos.client.producer;
 
+import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 
 /**
@@ -21,6 +22,14 @@ public interface TransactionChecker {
 
     /** Returns the outcome. An exception counts as {@link Outcome#UNKNOWN}. The message id is the transaction's id. */
     Outcome check(ReceivedMessage message);
+
+    /**
+     * Runs on the sender's thread before a half message is sent, and returns the message to send. The checker can add a
+     * property that its checks need, such as a tenant. If it throws, nothing is sent, and the sender gets the exception.
+     */
+    default Message beginning(Message message) {
+        return message;
+    }
 
     /**
      * Runs on the sender's thread once a half message is stored, so that the checker can record its id in the thread's local

@@ -5,6 +5,7 @@ import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Rpc;
 import io.pharos.client.internal.tracing.Observer;
+import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.EndTransaction;
@@ -24,8 +25,10 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +66,8 @@ final class TransactionChecks {
         this.masters = masters;
         noise = new LogLimiter(context.clock(), "failed transaction checks", Duration.ofSeconds(10), 5);
         thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
-            Thread created = new Thread(task, "pharos-transaction-check");
+            // An inherited thread-local value, such as a tenant, would send the checks to that tenant's database.
+            Thread created = new Thread(null, task, "pharos-transaction-check", 0, false);
             created.setDaemon(true);
             return created;
         });
@@ -80,6 +84,19 @@ final class TransactionChecks {
     /** Call it before the half message is sent, because a check can overtake the broker's response. */
     void opened(String id) {
         openedNanos.put(id, context.clock().monotonicNanos());
+    }
+
+    Message beginning(Message message) {
+        return checker.beginning(message);
+    }
+
+    /** Asks the checker about an own transaction whose local transaction has ended. The future never fails. */
+    CompletableFuture<TransactionChecker.Outcome> ask(Supplier<ReceivedMessage> half) {
+        try {
+            return CompletableFuture.supplyAsync(() -> outcomeOrUnknown(half.get(), this::checkerOutcome), thread);
+        } catch (RejectedExecutionException busy) {
+            return CompletableFuture.completedFuture(TransactionChecker.Outcome.UNKNOWN);
+        }
     }
 
     /** Lets the checker record a transaction, and rolls it back if that fails. */
@@ -119,9 +136,22 @@ final class TransactionChecks {
         }
         // Read first: the local transaction may commit after the checker has looked for it.
         boolean isOpen = openedNanos.containsKey(message.messageId());
-        TransactionChecker.Outcome outcome =
-                Objects.requireNonNull(checker.check(message), "the checker returned null");
+        TransactionChecker.Outcome outcome = checkerOutcome(message);
         return isOpen && outcome == TransactionChecker.Outcome.ROLLBACK ? TransactionChecker.Outcome.UNKNOWN : outcome;
+    }
+
+    private TransactionChecker.Outcome checkerOutcome(ReceivedMessage message) {
+        return Objects.requireNonNull(checker.check(message), "the checker returned null");
+    }
+
+    private TransactionChecker.Outcome outcomeOrUnknown(
+            ReceivedMessage message, Function<ReceivedMessage, TransactionChecker.Outcome> source) {
+        try {
+            return source.apply(message);
+        } catch (RuntimeException | Error failure) {
+            failed(message.messageId(), failure);
+            return TransactionChecker.Outcome.UNKNOWN;
+        }
     }
 
     private void check(CheckTransactionState request, String peer, Rpc rpc) {
@@ -133,13 +163,7 @@ final class TransactionChecks {
         String broker = Objects.requireNonNullElse(request.brokerName(), peer);
         ReceivedMessage message = RecordMessages.of(
                 view.copy(), new MessageQueue(context.namespace().unwrap(view.topic()), broker, view.queueId()));
-        TransactionChecker.Outcome outcome;
-        try {
-            outcome = outcomeOf(message);
-        } catch (RuntimeException failure) {
-            failed(message.messageId(), failure);
-            return;
-        }
+        TransactionChecker.Outcome outcome = outcomeOrUnknown(message, this::outcomeOf);
         if (outcome != TransactionChecker.Outcome.UNKNOWN) {
             EndTransaction end = new EndTransaction(
                     view.topic(),

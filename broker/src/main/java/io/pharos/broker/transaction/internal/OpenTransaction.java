@@ -19,6 +19,9 @@ final class OpenTransaction {
     /** When this master last sent a check, delivered or not; 0 if never. Not stored. */
     volatile long askedMillis;
 
+    /** The hash of its group, topic and ordering key; 0 if it has no key, or was not due for a check yet. Not stored. */
+    int orderingHash;
+
     /** The number of delivered checks, and the time of the last. */
     record Checks(int count, long lastMillis) {}
 

@@ -52,6 +52,8 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     private final LogLimiter logLimiter;
     private final Deque<OpenTransaction> due = new ArrayDeque<>();
 
+    private final CheckOrder order = new CheckOrder(this::isUndecided);
+
     /** Delivered checks that the log does not count yet. */
     private final Queue<OpenTransaction> delivered = new ConcurrentLinkedQueue<>();
 
@@ -112,6 +114,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
         if (Math.abs(nowMillis - scannedMillis) >= period) {
             scannedMillis = nowMillis;
             report();
+            order.forgetDecided();
             if (due.isEmpty() && counting.isDone()) {
                 Cutoff maxAge = transactions.maxAge();
                 due.addAll(table.select(
@@ -176,7 +179,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
 
     /** Returns the bytes that it has read or written; 0 if it did nothing. */
     private int handle(OpenTransaction open, TransactionSettings settings, long nowMillis) {
-        if (open.claim.get() != null || table.find(open.half.physicalOffset(), null) == null) {
+        if (!isUndecided(open)) {
             return 0;
         }
         boolean isExhausted = open.checks.count() >= settings.maxChecks() || isTooOld(open, transactions.maxAge());
@@ -187,19 +190,26 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
             isExhausted = false;
         }
         TransactionChecker.Producer producer = isExhausted ? null : checker.find(open.half.group(), open.half.topic());
-        if (!isExhausted && producer == null) {
+        if (!isExhausted && (producer == null || order.mustWait(open))) {
             return 0;
         }
         MessageRecord half = transactions.read(open.half);
         if (producer == null || half == null) {
             discard(open);
-        } else {
+            return half == null ? 1 : half.size();
+        }
+        order.learn(open, half);
+        if (!order.mustWait(open)) {
             open.askedMillis = nowMillis;
             CompletionStage<?> unused = producer.check(
                             open.half.id(), HalfMessages.forCheck(half, open.half.topic(), open.checks.count() + 1))
                     .thenRun(() -> delivered.add(open));
         }
-        return half == null ? 1 : half.size();
+        return half.size();
+    }
+
+    private boolean isUndecided(OpenTransaction open) {
+        return open.claim.get() == null && table.find(open.half.physicalOffset(), null) != null;
     }
 
     /** While a replica is too old, exhausted transactions stay open and are checked further. */

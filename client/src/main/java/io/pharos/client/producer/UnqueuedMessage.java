@@ -15,8 +15,8 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 
-/** A reply, which a broker pushes to the requester. It has no position in a queue. */
-final class ReplyMessage implements ReceivedMessage {
+/** A message without a position in a queue: a reply that a broker has pushed, or a half message in its own producer. */
+final class UnqueuedMessage implements ReceivedMessage {
     private final MessageQueue queue;
     private final Map<String, String> properties;
     private final byte[] stored;
@@ -24,16 +24,33 @@ final class ReplyMessage implements ReceivedMessage {
     private final long bornMillis;
     private final long storeMillis;
 
-    /** Copies the body, which is a view of a network buffer. */
-    ReplyMessage(PushReply push) {
+    /** Copies the body, which may be a view of a network buffer. */
+    private UnqueuedMessage(
+            MessageQueue queue, String properties, ByteBuffer body, int sysFlag, long bornMillis, long storeMillis) {
+        this.queue = queue;
+        this.properties = Collections.unmodifiableMap(MessageProperties.parse(properties));
+        stored = new byte[body.remaining()];
+        body.duplicate().get(stored);
+        this.sysFlag = sysFlag;
+        this.bornMillis = bornMillis;
+        this.storeMillis = storeMillis;
+    }
+
+    static UnqueuedMessage reply(PushReply push) {
         SendMessage reply = push.reply();
-        queue = new MessageQueue(reply.topic(), push.storeHost(), reply.queueId());
-        properties = Collections.unmodifiableMap(MessageProperties.parse(reply.properties()));
-        stored = new byte[reply.body().remaining()];
-        reply.body().duplicate().get(stored);
-        sysFlag = reply.sysFlag();
-        bornMillis = reply.bornMillis();
-        storeMillis = push.storeMillis();
+        return new UnqueuedMessage(
+                new MessageQueue(reply.topic(), push.storeHost(), reply.queueId()),
+                reply.properties(),
+                reply.body(),
+                reply.sysFlag(),
+                reply.bornMillis(),
+                push.storeMillis());
+    }
+
+    /** A producer does not know the store time, so it is the time of the send. */
+    static UnqueuedMessage half(EncodedMessage sent, MessageQueue queue) {
+        return new UnqueuedMessage(
+                queue, sent.properties(), sent.body(), sent.sysFlag(), sent.bornMillis(), sent.bornMillis());
     }
 
     @Override
@@ -62,7 +79,7 @@ final class ReplyMessage implements ReceivedMessage {
             return (sysFlag & SysFlag.COMPRESSED) == 0 ? stored.clone() : BodyCodec.decompress(sysFlag, stored);
         } catch (IOException corrupt) {
             throw new CorruptMessageException(
-                    "the body of a reply cannot be decompressed: " + corrupt.getMessage()
+                    "the body cannot be decompressed: " + corrupt.getMessage()
                             + "; check its sender. storedBody() has the raw bytes",
                     corrupt);
         }
