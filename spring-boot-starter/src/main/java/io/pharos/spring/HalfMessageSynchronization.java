@@ -3,27 +3,25 @@ package io.pharos.spring;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.producer.Transaction;
+import io.pharos.client.producer.TransactionChecker.Outcome;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.spring.internal.CommitPhase;
 import io.pharos.spring.internal.RecordedMessage;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
+import io.pharos.spring.internal.SavepointTracker;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.transaction.support.TransactionSynchronization;
 
-/** Gives a half message the outcome of its Spring transaction. An unknown outcome is left to the transaction check. */
-final class HalfMessageSynchronization implements TransactionSynchronization {
+/**
+ * Ends a half message with its Spring transaction. It trusts a commit that Spring reports, but not a rollback: Spring also
+ * reports one after a commit whose response was lost.
+ */
+final class HalfMessageSynchronization extends SavepointTracker {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessageSynchronization.class);
 
     private final Transaction transaction;
     private final @Nullable RecordedMessage row;
-
-    /** Savepoints that were created after the send. A rollback to any other one undoes the send. */
-    private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>());
-
-    private boolean undone;
+    private boolean committing;
     private boolean ended;
 
     HalfMessageSynchronization(Transaction transaction) {
@@ -32,59 +30,86 @@ final class HalfMessageSynchronization implements TransactionSynchronization {
     }
 
     @Override
-    public void savepoint(Object savepoint) {
-        laterSavepoints.add(savepoint);
+    public void beforeCommit(boolean readOnly) {
+        committing = true;
     }
 
     @Override
-    public void savepointRollback(Object savepoint) {
-        undone |= !laterSavepoints.contains(savepoint);
+    public void beforeCompletion() {
+        if (committing || CommitPhase.mayHaveBegun()) {
+            transaction.reserveOrder();
+        }
     }
 
     /** Unlike {@link #afterCompletion}, it can throw to the application. */
     @Override
     public void afterCommit() {
-        end(!isUndone());
+        RuntimeException unverified = row == null ? null : row.lateFailure();
+        if (row == null || unverified == null) {
+            end(isUndone() ? Outcome.ROLLBACK : Outcome.COMMIT);
+            return;
+        }
+        Outcome outcome = row.decide();
+        end(outcome);
+        if (outcome != Outcome.COMMIT) {
+            throw new IllegalStateException(
+                    "the message " + transaction.id() + (outcome == Outcome.ROLLBACK ? " is not" : " may not be")
+                            + " sent, because a callback has caught an SQL error during the commit; check what the"
+                            + " database has stored, and let such errors end the transaction",
+                    unverified);
+        }
     }
 
     /** Also follows a commit, if another synchronization has thrown before {@link #afterCommit}. */
     @Override
     public void afterCompletion(int status) {
-        if (!isUndone() && status == STATUS_UNKNOWN) {
-            transaction.close();
-        } else if (!ended) {
-            end(!isUndone() && status == STATUS_COMMITTED);
+        if (ended) {
+            return;
+        }
+        if (status == STATUS_COMMITTED) {
+            afterCommit();
+        } else if (row != null) {
+            Outcome outcome = status == STATUS_ROLLED_BACK ? row.decide() : Outcome.UNKNOWN;
+            if (outcome == Outcome.COMMIT) {
+                LOG.warn("transaction has committed in spite of its exception id=[{}]", transaction.id());
+            }
+            end(outcome);
+        } else {
+            boolean isRolledBack = isUndone() || (status == STATUS_ROLLED_BACK && !CommitPhase.mayHaveBegun());
+            end(isRolledBack ? Outcome.ROLLBACK : Outcome.UNKNOWN);
         }
     }
 
     private boolean isUndone() {
-        return undone || (row != null && row.isUndone());
+        return row == null ? isRolledBackToSavepoint() : row.isUndone();
     }
 
-    private void end(boolean commit) {
+    private void end(Outcome outcome) {
         ended = true;
-        if (commit && row != null && row.isInDoubt()) {
-            LOG.warn(
-                    "transaction may have been aborted by a caught SQL error, the broker checks it id=[{}]",
-                    transaction.id());
-            transaction.close();
-            return;
-        }
         try {
-            if (commit) {
-                transaction.commit();
-            } else {
-                transaction.rollback();
+            switch (outcome) {
+                case COMMIT -> transaction.commit();
+                case ROLLBACK -> transaction.rollback();
+                case UNKNOWN -> leaveToChecker();
             }
         } catch (PharosException failure) {
             if (failure instanceof BrokerException refusal && refusal.code() == ResponseCode.ILLEGAL_OPERATION) {
-                throw tooLate(commit, refusal);
+                throw tooLate(outcome == Outcome.COMMIT, refusal);
             }
             LOG.warn(
                     "transaction outcome not confirmed, the broker checks it if it is still open id=[{}] reason=[{}]",
                     transaction.id(),
                     failure.getMessage());
         }
+    }
+
+    /** The table is right at any time. The application's own checker may count on the broker's delay. */
+    private void leaveToChecker() {
+        LOG.warn("transaction may have committed, a check decides about its message id=[{}]", transaction.id());
+        if (row != null) {
+            transaction.resolve();
+        }
+        transaction.close();
     }
 
     private IllegalStateException tooLate(boolean commit, BrokerException refusal) {

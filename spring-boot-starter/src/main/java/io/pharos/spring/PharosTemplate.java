@@ -94,6 +94,9 @@ public class PharosTemplate {
      * it asks the application. With {@code pharos.producer.transaction-table}, that table has the answer. For a
      * {@link TransactionChecker} bean of your own, store the receipt's message id in the same transaction.
      *
+     * <p>An exception of the commit does not mean that the database has rolled back, so the checker then decides. With the
+     * table, the commit throws if the database has silently undone the send, as MySQL does after a deadlock.
+     *
      * <p>If such a bean has already rolled the message back, the commit of the Spring transaction throws an
      * {@link IllegalStateException}, although the database has committed.
      *

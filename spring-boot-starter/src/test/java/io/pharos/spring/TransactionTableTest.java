@@ -25,21 +25,28 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** SpringExampleTest in the module interop has slow commits and crashes, on PostgreSQL. */
+/** TransactionTableDatabasesTest in the module interop has lost connections and kills, on MySQL and PostgreSQL. */
 class TransactionTableTest extends StarterFixture {
     private final DataSource database = new DriverManagerDataSource("jdbc:h2:mem:" + group + ";DB_CLOSE_DELAY=-1");
     private final JdbcTemplate sql = new JdbcTemplate(database);
@@ -255,28 +262,142 @@ class TransactionTableTest extends StarterFixture {
         TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(postgres));
         withoutDatabase.withBean(DataSource.class, () -> postgres).run(context -> {
             PharosTemplate template = context.getBean(PharosTemplate.class);
-            local.executeWithoutResult(status -> {
-                if (!sendsDuringCommit) {
-                    template.sendInTransaction(Message.of(topic, "aborted"));
-                }
-                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                    @Override
-                    public void beforeCommit(boolean readOnly) {
-                        if (sendsDuringCommit) {
+            assertThatThrownBy(() -> local.executeWithoutResult(status -> {
+                        if (!sendsDuringCommit) {
                             template.sendInTransaction(Message.of(topic, "aborted"));
                         }
-                        aborted.set(true);
-                    }
-                });
-            });
+                        beforeCommit(() -> {
+                            if (sendsDuringCommit) {
+                                template.sendInTransaction(Message.of(topic, "aborted"));
+                            }
+                            aborted.set(true);
+                        });
+                    }))
+                    .hasMessageContaining("is not sent");
             template.send(topic, "last");
 
             assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
-            await().until(() -> {
-                PHAROS.advance(Duration.ofSeconds(10));
-                return sql.queryForList("SELECT outcome FROM outcomes", String.class)
-                        .equals(List.of("R"));
+            assertThat(sql.queryForList("SELECT outcome FROM outcomes", String.class))
+                    .containsExactly("R");
+        });
+    }
+
+    static void beforeCommit(Runnable action) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+                action.run();
+            }
+        });
+    }
+
+    /** The broker's clock stands still, so no check of its own helps. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, false, false",
+        "true, true, false",
+        "false, false, false",
+        "true, false, true",
+        "false, true, true"
+    })
+    void tableDecidesAfterACommitThatThrows(boolean commits, boolean sendsDuringCommit, boolean losesConnection) {
+        TransactionTemplate failing = new TransactionTemplate(new DataSourceTransactionManager(database) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {
+                if (commits) {
+                    super.doCommit(status);
+                }
+                throw new DataAccessResourceFailureException("connection lost");
+            }
+
+            @Override
+            protected void doRollback(DefaultTransactionStatus status) {
+                super.doRollback(status);
+                if (losesConnection) {
+                    JdbcUtils.closeConnection(DataSourceUtils.getConnection(database));
+                }
+            }
+        });
+        checkout.run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            Runnable send =
+                    () -> template.sendInTransaction(Message.of(topic, "order").withOrderingKey("key"));
+
+            assertThatThrownBy(() -> failing.executeWithoutResult(status -> {
+                        if (sendsDuringCommit) {
+                            beforeCommit(send);
+                        } else {
+                            send.run();
+                        }
+                    }))
+                    .hasMessage("connection lost");
+            template.send(Message.of(topic, "last").withOrderingKey("key"));
+
+            List<String> expected = commits ? List.of("order", "last") : List.of("last");
+            assertThat(read(topic, expected.size())).map(ReceivedMessage::text).isEqualTo(expected);
+        });
+    }
+
+    @Test
+    void orderThatAStatementHasCommittedGetsItsMessageAlthoughSpringRollsBack() {
+        checkout.run(context -> {
+            transactions.executeWithoutResult(status -> {
+                context.getBean(PharosTemplate.class).sendInTransaction(Message.of(topic, "order"));
+                sql.execute("CREATE TABLE commits_implicitly (id INT)");
+                status.setRollbackOnly();
             });
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("order");
+        });
+    }
+
+    /** As MySQL after a deadlock. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitFailsAfterTheDatabaseHasSilentlyStartedANewTransaction(boolean duringCommit) {
+        sql.execute("CREATE TABLE orders (id INT)");
+        checkout.withBean(PlatformTransactionManager.class, transactions::getTransactionManager)
+                .run(context -> {
+                    PharosTemplate template = context.getBean(PharosTemplate.class);
+                    Runnable rest = () -> {
+                        sql.execute("ROLLBACK");
+                        sql.update("INSERT INTO orders VALUES (1)");
+                        template.sendInTransaction(Message.of(topic, "second"));
+                    };
+
+                    assertThatThrownBy(() -> transactions.executeWithoutResult(status -> {
+                                template.sendInTransaction(Message.of(topic, "first"));
+                                if (duringCommit) {
+                                    beforeCommit(rest);
+                                } else {
+                                    rest.run();
+                                }
+                            }))
+                            .isInstanceOf(UnexpectedRollbackException.class);
+                    template.send(topic, "last");
+
+                    assertThat(sql.queryForList("SELECT id FROM orders")).isEmpty();
+                    assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
+                });
+    }
+
+    @Test
+    void nestedTransactionThatRollsBackDropsOnlyItsMessage() {
+        TransactionTemplate nested = new TransactionTemplate(new DataSourceTransactionManager(database));
+        nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+        checkout.run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            transactions.executeWithoutResult(outer -> {
+                nested.executeWithoutResult(inner -> {
+                    template.sendInTransaction(Message.of(topic, "undone").withOrderingKey("key"));
+                    inner.setRollbackOnly();
+                });
+                template.sendInTransaction(Message.of(topic, "kept").withOrderingKey("key"));
+            });
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("kept");
         });
     }
 
@@ -337,7 +458,8 @@ class TransactionTableTest extends StarterFixture {
         assertFails(checkout.withPropertyValues("pharos.producer.transaction-table=a;b"), "use letters, digits");
         assertFails(checkout.withPropertyValues("pharos.producer.transaction-retention=1m"), "at least 1 hour");
         assertFails(
-                checkout.withPropertyValues("pharos.producer.transaction-table=absent.t"), "run CREATE TABLE absent.t");
+                checkout.withPropertyValues("pharos.producer.transaction-table=absent.t"),
+                "CREATE INDEX t_age ON absent.t");
     }
 
     private static void assertFails(ApplicationContextRunner runner, String remedy) {

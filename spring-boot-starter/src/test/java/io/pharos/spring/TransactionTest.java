@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
@@ -57,6 +60,9 @@ class TransactionTest extends StarterFixture {
 
         boolean losesCommitResponse;
 
+        /** Spring reports a rollback after any exception that is no TransactionException. */
+        boolean translatesExceptions;
+
         @Override
         protected Object doGetTransaction() {
             return this;
@@ -68,7 +74,9 @@ class TransactionTest extends StarterFixture {
         @Override
         protected void doCommit(DefaultTransactionStatus status) {
             if (losesCommitResponse) {
-                throw new TransactionSystemException("connection lost");
+                throw translatesExceptions
+                        ? new DataAccessResourceFailureException("connection lost")
+                        : new TransactionSystemException("connection lost");
             }
         }
 
@@ -114,6 +122,20 @@ class TransactionTest extends StarterFixture {
     }
 
     @Test
+    void rollbackWithoutACommitNeedsNoCheck() {
+        checkout.run(context -> {
+            PharosTemplate template = context.getBean(Checkout.class).template;
+            transactions.executeWithoutResult(status -> {
+                template.sendInTransaction(Message.of(topic, "rolled back").withOrderingKey("key"));
+                status.setRollbackOnly();
+            });
+            template.send(Message.of(topic, "last").withOrderingKey("key"));
+
+            assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("last");
+        });
+    }
+
+    @Test
     void restartedApplicationDecidesATransactionInDoubt() {
         database.losesCommitResponse = true;
         checkout.run(context -> assertThatThrownBy(() -> transactions.executeWithoutResult(status ->
@@ -146,13 +168,21 @@ class TransactionTest extends StarterFixture {
         });
     }
 
-    @Test
-    void transactionInDoubtIsCheckedWithoutARestart() {
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void transactionInDoubtIsCheckedWithoutARestart(boolean reportedAsRollback, boolean sendsDuringCommit) {
         database.losesCommitResponse = true;
+        database.translatesExceptions = reportedAsRollback;
         checkout.run(context -> {
             Checkout checker = context.getBean(Checkout.class);
-            assertThatThrownBy(() -> transactions.executeWithoutResult(
-                            status -> checker.template.sendInTransaction(Message.of(topic, "in doubt"))))
+            Runnable send = () -> checker.template.sendInTransaction(Message.of(topic, "in doubt"));
+            assertThatThrownBy(() -> transactions.executeWithoutResult(status -> {
+                        if (sendsDuringCommit) {
+                            TransactionTableTest.beforeCommit(send);
+                        } else {
+                            send.run();
+                        }
+                    }))
                     .hasMessage("connection lost");
 
             awaitCheck(checker, "in doubt");

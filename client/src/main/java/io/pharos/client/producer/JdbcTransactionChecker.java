@@ -11,9 +11,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
-import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 /**
@@ -32,6 +34,9 @@ public final class JdbcTransactionChecker implements TransactionChecker {
     /** An insert waits for a running transaction that has the id. The checks of other messages wait behind it. */
     private static final int CHECK_TIMEOUT_SECONDS = 1;
 
+    private static final int EXPIRED_PER_QUERY = 20_000;
+    private static final int DELETES_PER_COMMIT = 200;
+
     private static final String CONSTRAINT_VIOLATION = "23";
     private static final String QUERY_CANCELED = "57014";
 
@@ -48,7 +53,7 @@ public final class JdbcTransactionChecker implements TransactionChecker {
     /**
      * Creates a checker. It does not connect yet.
      *
-     * @param database must connect to the primary of the database that the local transactions use
+     * @param database must connect to the primary of the database that the local transactions use, from any thread
      * @param retention how long rows are kept. A message without a row that is older than half of it gets no decision,
      *     because its row may have been deleted.
      */
@@ -65,38 +70,17 @@ public final class JdbcTransactionChecker implements TransactionChecker {
         retentionMillis = retention.toMillis();
     }
 
-    /** Creates the table unless it exists, also if other instances do so at the same time. */
+    /**
+     * Creates the table and its index unless the table exists, also if other instances do so at the same time. For a table
+     * that lacks the index, it logs a warning with the statement.
+     *
+     * @throws SQLException with the statements to run, if the table can be neither read nor created
+     */
     public void createTableIfMissing() throws SQLException {
-        if (tableExists()) {
-            return;
-        }
-        String create = "CREATE TABLE " + table
-                + " (message_id VARCHAR(255) PRIMARY KEY, outcome CHAR(1) NOT NULL, created_millis NUMERIC(19) NOT NULL)";
-        try {
-            execute(create);
-        } catch (SQLException failure) {
-            if (tableExists()) {
-                return;
-            }
-            throw new SQLException(
-                    "the transaction table cannot be read or created: " + failure.getMessage() + "; run " + create,
-                    failure.getSQLState(),
-                    failure);
-        }
-        execute("CREATE INDEX " + table.substring(table.indexOf('.') + 1) + "_age ON " + table + " (created_millis)");
-    }
-
-    private boolean tableExists() {
-        try {
-            execute(selectNothing());
+        boolean unused = autoCommitted(connection -> {
+            new TransactionTableSchema(table).complete(connection);
             return true;
-        } catch (SQLException missing) {
-            return false;
-        }
-    }
-
-    private String selectNothing() {
-        return "SELECT message_id, outcome, created_millis FROM " + table + " WHERE 1 = 0";
+        });
     }
 
     /**
@@ -125,20 +109,34 @@ public final class JdbcTransactionChecker implements TransactionChecker {
 
     /**
      * Whether the local transaction still has the row of {@link #record}. Call it just before the commit if the transaction
-     * catches SQL errors or uses savepoints, and roll the message back if it is false. A serializable transaction is only
-     * tested for an earlier error, because reading the table would make it conflict with the others.
+     * catches SQL errors or uses savepoints. If it is false, and you have not rolled back to a savepoint, do not commit:
+     * after a deadlock, MySQL rolls back and silently starts a new transaction.
      *
      * @param connection that of the local transaction
      * @throws SQLException also if an error has aborted the transaction, whose commit PostgreSQL would silently roll back
      */
     public boolean isRecorded(Connection connection, String transactionId) throws SQLException {
-        if (connection.getTransactionIsolation() != Connection.TRANSACTION_SERIALIZABLE) {
+        boolean readsConflict = "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())
+                && connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE;
+        if (!readsConflict) {
             return find(connection, transactionId, 0) == Outcome.COMMIT;
         }
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(selectNothing());
+        // A read would lock an index page, and so conflict with the other transactions' inserts. An insert does not.
+        if (update(connection, insertSql() + " ON CONFLICT DO NOTHING", transactionId, ROLLED_BACK, 0) == 0) {
             return true;
         }
+        int unused = delete(connection, List.of(transactionId));
+        return false;
+    }
+
+    /**
+     * Decides a transaction as a check does, on the caller's connection, so that it needs none from the pool.
+     *
+     * @param connection must be outside a transaction
+     * @return {@code UNKNOWN} if the local transaction is still running or committing
+     */
+    public Outcome decide(Connection connection, String transactionId) throws SQLException {
+        return autoCommitted(connection, same -> rollBackUnlessRecorded(same, transactionId));
     }
 
     @Override
@@ -159,12 +157,16 @@ public final class JdbcTransactionChecker implements TransactionChecker {
             throw new IllegalStateException("the row of this transaction may have expired from the table " + table
                     + "; decide it with 'pharos transaction commit' or 'pharos transaction rollback'");
         }
+        return rollBackUnlessRecorded(connection, message.messageId());
+    }
+
+    private Outcome rollBackUnlessRecorded(Connection connection, String id) throws SQLException {
         try {
-            insert(connection, message.messageId(), ROLLED_BACK, CHECK_TIMEOUT_SECONDS);
+            insert(connection, id, ROLLED_BACK, CHECK_TIMEOUT_SECONDS);
             return Outcome.ROLLBACK;
         } catch (SQLException failure) {
             if (isDuplicate(failure)) {
-                return find(connection, message.messageId(), CHECK_TIMEOUT_SECONDS);
+                return find(connection, id, CHECK_TIMEOUT_SECONDS);
             }
             if (failure instanceof SQLTimeoutException || QUERY_CANCELED.equals(failure.getSQLState())) {
                 return Outcome.UNKNOWN;
@@ -173,15 +175,64 @@ public final class JdbcTransactionChecker implements TransactionChecker {
         }
     }
 
-    /** Deletes the rows that are older than the retention, and returns their number. Call it about once an hour. */
+    /**
+     * Deletes the rows that are older than the retention, and returns their number. Call it about once an hour. It deletes by
+     * primary key, because MySQL would lock every row and gap that a search by age examines.
+     */
     public int deleteExpired() throws SQLException {
+        long beforeMillis = clock.wallMillis() - retentionMillis;
         return autoCommitted(connection -> {
-            try (PreparedStatement delete =
-                    connection.prepareStatement("DELETE FROM " + table + " WHERE created_millis < ?")) {
-                delete.setBigDecimal(1, BigDecimal.valueOf(clock.wallMillis() - retentionMillis));
-                return delete.executeUpdate();
-            }
+            int deleted = 0;
+            List<String> ids;
+            int round;
+            do {
+                ids = expired(connection, beforeMillis);
+                round = 0;
+                for (int from = 0; from < ids.size(); from += DELETES_PER_COMMIT) {
+                    round += deleteTogether(
+                            connection, ids.subList(from, Math.min(ids.size(), from + DELETES_PER_COMMIT)));
+                }
+                deleted += round;
+            } while (ids.size() == EXPIRED_PER_QUERY && round > 0);
+            return deleted;
         });
+    }
+
+    private List<String> expired(Connection connection, long beforeMillis) throws SQLException {
+        try (PreparedStatement select =
+                connection.prepareStatement("SELECT message_id FROM " + table + " WHERE created_millis < ?")) {
+            select.setBigDecimal(1, BigDecimal.valueOf(beforeMillis));
+            select.setMaxRows(EXPIRED_PER_QUERY);
+            List<String> ids = new ArrayList<>();
+            try (ResultSet rows = select.executeQuery()) {
+                while (rows.next()) {
+                    ids.add(rows.getString(1));
+                }
+            }
+            return ids;
+        }
+    }
+
+    private int deleteTogether(Connection connection, List<String> ids) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            return delete(connection, ids);
+        } finally {
+            // This commits. Each deletion is valid by itself, so that is right after a failure too.
+            connection.setAutoCommit(true);
+        }
+    }
+
+    private int delete(Connection connection, List<String> ids) throws SQLException {
+        try (PreparedStatement delete = connection.prepareStatement("DELETE FROM " + table + " WHERE message_id = ?")) {
+            for (String id : ids) {
+                delete.setString(1, id);
+                delete.addBatch();
+            }
+            return (int) IntStream.of(delete.executeBatch())
+                    .filter(rows -> rows != 0)
+                    .count();
+        }
     }
 
     /** A timeout of 0 keeps that of the connection. */
@@ -201,17 +252,25 @@ public final class JdbcTransactionChecker implements TransactionChecker {
         }
     }
 
-    /** A timeout of 0 keeps that of the connection. */
     private void insert(Connection connection, String id, String outcome, int timeoutSeconds) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO " + table + " (message_id, outcome, created_millis) VALUES (?, ?, ?)")) {
+        int unused = update(connection, insertSql(), id, outcome, timeoutSeconds);
+    }
+
+    private String insertSql() {
+        return "INSERT INTO " + table + " (message_id, outcome, created_millis) VALUES (?, ?, ?)";
+    }
+
+    /** Runs an insert, and returns its number of rows. A timeout of 0 keeps that of the connection. */
+    private int update(Connection connection, String sql, String id, String outcome, int timeoutSeconds)
+            throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(sql)) {
             insert.setString(1, id);
             insert.setString(2, outcome);
             insert.setLong(3, clock.wallMillis());
             if (timeoutSeconds > 0) {
                 insert.setQueryTimeout(timeoutSeconds);
             }
-            insert.executeUpdate();
+            return insert.executeUpdate();
         }
     }
 
@@ -219,37 +278,33 @@ public final class JdbcTransactionChecker implements TransactionChecker {
         return String.valueOf(failure.getSQLState()).startsWith(CONSTRAINT_VIOLATION);
     }
 
-    private void execute(String sql) throws SQLException {
-        boolean unused = autoCommitted(connection -> {
-            try (Statement statement = connection.createStatement()) {
-                return statement.execute(sql);
-            }
-        });
-    }
-
     private interface Work<T> {
         T run(Connection connection) throws SQLException;
     }
 
-    /** Whatever the pool's defaults are, each statement commits at once, and reads only committed rows. */
     private <T> T autoCommitted(Work<T> work) throws SQLException {
         try (Connection connection = database.getConnection()) {
-            boolean wasAutoCommit = connection.getAutoCommit();
-            connection.setAutoCommit(true);
-            boolean readsUncommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
-            if (readsUncommitted) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-            }
-            try {
-                return work.run(connection);
-            } finally {
-                // A pool may close a connection after a timeout.
-                if (!connection.isClosed()) {
-                    if (readsUncommitted) {
-                        connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-                    }
-                    connection.setAutoCommit(wasAutoCommit);
+            return autoCommitted(connection, work);
+        }
+    }
+
+    /** Whatever the pool's defaults are, each statement commits at once, and reads only committed rows. */
+    private static <T> T autoCommitted(Connection connection, Work<T> work) throws SQLException {
+        boolean wasAutoCommit = connection.getAutoCommit();
+        connection.setAutoCommit(true);
+        boolean readsUncommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
+        if (readsUncommitted) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        }
+        try {
+            return work.run(connection);
+        } finally {
+            // A pool may close a connection after a timeout.
+            if (!connection.isClosed()) {
+                if (readsUncommitted) {
+                    connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
                 }
+                connection.setAutoCommit(wasAutoCommit);
             }
         }
     }

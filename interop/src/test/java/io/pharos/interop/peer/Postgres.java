@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A PostgreSQL server on the loopback address, in a temporary directory. It trusts the user {@link #USER}. */
-public final class Postgres implements AutoCloseable {
+public final class Postgres implements DatabaseServer {
     public static final String USER = "pharos";
 
     /** PostgreSQL refuses to run as root. */
@@ -29,7 +29,7 @@ public final class Postgres implements AutoCloseable {
     private final Path directory = Files.createTempDirectory("pharos-postgres");
     private final boolean isRoot = Files.getAttribute(directory, "unix:uid").equals(0);
     private final Path programs = programDirectory();
-    private final Process server;
+    private Process server;
 
     /** Starts the {@code postgres} on the PATH, or skips the test. */
     public static Postgres start(String subject) throws IOException, InterruptedException {
@@ -44,38 +44,80 @@ public final class Postgres implements AutoCloseable {
             }
             run(unprivileged(
                     "initdb", "-D", "data", "-U", USER, "--auth=trust", "--no-sync", "--no-locale", "-E", "UTF8"));
-            server = builder(unprivileged(
-                            "postgres",
-                            "-D",
-                            "data",
-                            "-h",
-                            "127.0.0.1",
-                            "-p",
-                            Integer.toString(port),
-                            "-k",
-                            "",
-                            "-F",
-                            "-c",
-                            "shared_buffers=16MB",
-                            "-c",
-                            "dynamic_shared_memory_type=mmap"))
-                    .redirectOutput(directory.resolve("server.log").toFile())
-                    .start();
+            launch();
         } catch (IOException | RuntimeException | AssertionError failure) {
             Lab.remove(directory);
             throw failure;
         }
         try {
-            await("PostgreSQL").ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-                assertThat(server.isAlive())
-                        .as(Files.readString(directory.resolve("server.log")))
-                        .isTrue();
-                return sql("SELECT 1").equals(List.of("1"));
-            });
+            awaitReady();
         } catch (RuntimeException | AssertionError failure) {
             close();
             throw failure;
         }
+    }
+
+    private void launch() throws IOException {
+        server = builder(unprivileged(
+                        "postgres",
+                        "-D",
+                        "data",
+                        "-h",
+                        "127.0.0.1",
+                        "-p",
+                        Integer.toString(port),
+                        "-k",
+                        "",
+                        "-F",
+                        "-c",
+                        "shared_buffers=16MB",
+                        "-c",
+                        "dynamic_shared_memory_type=mmap"))
+                .redirectOutput(directory.resolve("server.log").toFile())
+                .start();
+    }
+
+    private void awaitReady() {
+        await("PostgreSQL").ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            assertThat(server.isAlive())
+                    .as(Files.readString(directory.resolve("server.log")))
+                    .isTrue();
+            return sql("SELECT 1").equals(List.of("1"));
+        });
+    }
+
+    @Override
+    public void killAndRestart() throws IOException {
+        // A stopped server starts no further session, which the list would miss.
+        String unused = ChildJvm.run("kill", "-STOP", Long.toString(server.pid()));
+        server.descendants().forEach(ProcessHandle::destroyForcibly);
+        server.destroyForcibly().onExit().join();
+        // It refuses to start while a dying session still has the shared memory.
+        await("a restart of PostgreSQL")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> {
+                    if (!server.isAlive()) {
+                        launch();
+                    }
+                    return sql("SELECT 1").equals(List.of("1"));
+                });
+    }
+
+    @Override
+    public int port() {
+        return port;
+    }
+
+    /** Without prepared statements on the server, so that a relay sees the text of each one. */
+    @Override
+    public String url(int through, String database) {
+        return "jdbc:postgresql://127.0.0.1:" + through + "/" + database + "?sslmode=disable&prepareThreshold=0&user="
+                + USER;
+    }
+
+    @Override
+    public String systemDatabase() {
+        return "postgres";
     }
 
     /** The PATH may have only a link to {@code postgres}, as on Debian. */

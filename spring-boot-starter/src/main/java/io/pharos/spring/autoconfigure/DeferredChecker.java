@@ -1,5 +1,6 @@
 package io.pharos.spring.autoconfigure;
 
+import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.TransactionChecker;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,9 @@ final class DeferredChecker implements SmartInitializingSingleton {
     }
 
     /** A transaction that begins during the startup must be recorded too. */
-    private void begun(String transactionId) {
+    private TransactionChecker forSender() {
         TransactionChecker ready = checker;
-        (ready == null ? provider.getObject() : ready).begun(transactionId);
+        return ready == null ? provider.getObject() : ready;
     }
 
     /** Not this object, which would be a second bean of that type. */
@@ -35,8 +36,13 @@ final class DeferredChecker implements SmartInitializingSingleton {
             }
 
             @Override
+            public Message beginning(Message message) {
+                return forSender().beginning(message);
+            }
+
+            @Override
             public void begun(String transactionId) {
-                DeferredChecker.this.begun(transactionId);
+                forSender().begun(transactionId);
             }
         };
     }

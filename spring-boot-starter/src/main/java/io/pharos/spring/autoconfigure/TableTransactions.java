@@ -1,5 +1,6 @@
 package io.pharos.spring.autoconfigure;
 
+import io.pharos.spring.internal.RecordedMessage;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
@@ -68,7 +69,7 @@ final class TableTransactions {
      * A {@code JdbcTemplate} binds its connection to any transaction, which never commits it. Unlike the connections of JPA's
      * and Hibernate's managers, that one is synchronized. Unlike that of JDBC's manager, it is not active.
      */
-    private boolean hasLocalTransaction() {
+    boolean hasLocalTransaction() {
         return TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
                 && (!holder.isSynchronizedWithTransaction() || new JdbcProbe(database).isActive());
     }
@@ -82,6 +83,14 @@ final class TableTransactions {
                     && status.isNewSynchronization()
                     && !usesDatabase(status.getTransaction())) {
                 TransactionSynchronizationManager.registerSynchronization(foreign);
+            }
+        }
+
+        /** Unlike the last callback of a synchronization, it can stop the commit. */
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            if (transaction.isNewTransaction()) {
+                RecordedMessage.throwLateFailure();
             }
         }
 

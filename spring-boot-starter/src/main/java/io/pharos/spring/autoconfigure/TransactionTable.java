@@ -1,14 +1,19 @@
 package io.pharos.spring.autoconfigure;
 
+import io.pharos.client.internal.ClientProperties;
+import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.JdbcTransactionChecker;
 import io.pharos.client.producer.TransactionChecker;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.spring.internal.RecordedMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.Executors;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -27,19 +32,36 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
     private static final Logger LOG = LoggerFactory.getLogger(TransactionTable.class);
     private static final long CLEANUP_MINUTES = 10;
 
+    /** A database that is down blocks a thread for its pool's timeout. */
+    private static final int MAX_THREADS = 8;
+
     private final DataSource database;
+    private final String name;
+    private final Duration retention;
     private final JdbcTransactionChecker table;
     private final TableTransactions transactions;
-    private final ScheduledExecutorService cleanup = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "pharos-transaction-cleanup");
+    private final TableDatabases databases;
+
+    /** The databases that this instance maintains. The router's other targets may be replicas, which it must not change. */
+    private final Set<String> used = ConcurrentHashMap.newKeySet();
+
+    private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(MAX_THREADS, task -> {
+        Thread thread = new Thread(null, task, "pharos-transaction-table", 0, false);
         thread.setDaemon(true);
         return thread;
     });
 
-    TransactionTable(DataSource database, JdbcTransactionChecker table, TableTransactions transactions) {
+    private interface Work<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    TransactionTable(DataSource database, String name, Duration retention, TableTransactions transactions) {
         this.transactions = transactions;
         this.database = database;
-        this.table = table;
+        this.name = name;
+        this.retention = retention;
+        table = new JdbcTransactionChecker(database, name, retention);
+        databases = new TableDatabases(database, name, background);
     }
 
     /** By now, the application's own migrations have had their chance to create the table. */
@@ -47,23 +69,52 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
     public void afterSingletonsInstantiated() {
         try {
             table.createTableIfMissing();
+            maintain(TableDatabases.DEFAULT);
         } catch (SQLException failure) {
             throw new IllegalStateException("pharos.producer.transaction-table: " + failure.getMessage(), failure);
+        } catch (IllegalStateException noDefault) {
+            // A router without a default target serves only threads that have chosen one.
+            if (databases.targets().isEmpty()) {
+                throw noDefault;
+            }
         }
+        databases.prepare();
         transactions.watchManagers();
-        Future<?> unused = cleanup.scheduleWithFixedDelay(this::deleteExpired, 0, CLEANUP_MINUTES, TimeUnit.MINUTES);
     }
 
-    private void deleteExpired() {
-        try {
-            LOG.debug("expired transactions deleted rows=[{}]", table.deleteExpired());
-        } catch (SQLException | RuntimeException failure) {
-            LOG.warn("expired transactions not deleted reason=[{}]", failure.getMessage());
+    /** Starts the cleanup of a database, unless it runs. */
+    private void maintain(String databaseName) {
+        if (used.add(databaseName)) {
+            Future<?> unused = background.scheduleWithFixedDelay(
+                    () -> deleteExpired(databaseName), 0, CLEANUP_MINUTES, TimeUnit.MINUTES);
         }
+    }
+
+    private void deleteExpired(String databaseName) {
+        try {
+            if (!databaseName.equals(TableDatabases.DEFAULT)) {
+                // The table exists, so this only verifies its index.
+                tableIn(databaseName).createTableIfMissing();
+            }
+            LOG.debug(
+                    "expired transactions deleted rows=[{}]",
+                    tableIn(databaseName).deleteExpired());
+        } catch (SQLException | RuntimeException failure) {
+            LOG.warn("expired transactions not deleted database=[{}] reason=[{}]", databaseName, failure.getMessage());
+        }
+    }
+
+    private JdbcTransactionChecker tableIn(String databaseName) {
+        DataSource target = databases.find(databaseName);
+        if (target == null) {
+            throw new IllegalStateException("the routing DataSource has no target [" + Quoted.bounded(databaseName)
+                    + "]; give all instances the same targets, under keys whose toString() is stable");
+        }
+        return new JdbcTransactionChecker(target, name, retention);
     }
 
     @Override
-    public void begun(String transactionId) {
+    public Message beginning(Message message) {
         Assert.state(
                 TransactionSynchronizationManager.isActualTransactionActive(),
                 "the transaction table needs a Spring transaction; send in a @Transactional method");
@@ -73,43 +124,72 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
                 transactions.isCurrent(),
                 "the Spring transaction does not use the database of pharos.producer.transaction-table; name that"
                         + " database's transaction manager in @Transactional, or mark the right DataSource as @Primary");
-        Connection connection = DataSourceUtils.getConnection(database);
-        try {
+        String databaseName = inTransaction(
+                        "finding the table " + name + ", which every database that sends messages needs",
+                        databases::nameOf)
+                .orElseThrow(() -> new IllegalStateException("transaction checks cannot reach the table " + name
+                        + " that this transaction uses, because other threads get another database or schema; route with"
+                        + " Spring's AbstractRoutingDataSource, or put a shared schema before the name in"
+                        + " pharos.producer.transaction-table"));
+        maintain(databaseName);
+        return databaseName.equals(TableDatabases.DEFAULT)
+                ? message
+                : message.withProperty(ClientProperties.TRANSACTION_DATABASE, databaseName);
+    }
+
+    @Override
+    public void begun(String transactionId) {
+        boolean unused = inTransaction("recording a message in pharos.producer.transaction-table", connection -> {
             table.record(connection, transactionId);
-        } catch (SQLException failure) {
-            throw translate("recording a message in pharos.producer.transaction-table", failure);
-        } finally {
-            DataSourceUtils.releaseConnection(connection, database);
-        }
+            return true;
+        });
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            RecordedMessage.register(transactionId, () -> isRecorded(transactionId));
+            boolean isLocal = transactions.hasLocalTransaction();
+            RecordedMessage.register(
+                    transactionId,
+                    () -> inTransaction(
+                            "verifying before the commit that no caught SQL error has aborted the transaction",
+                            connection -> table.isRecorded(connection, transactionId)),
+                    () -> isLocal ? decide(transactionId) : Outcome.UNKNOWN);
         }
     }
 
-    private boolean isRecorded(String transactionId) {
+    /** The transaction that has ended still holds its connection, and the pool may have no other one. */
+    private Outcome decide(String transactionId) {
+        try {
+            return inTransaction("deciding a transaction", connection -> {
+                if (!connection.getAutoCommit()) {
+                    // Whatever the transaction manager has left must not be committed with the decision.
+                    connection.rollback();
+                }
+                return table.decide(connection, transactionId);
+            });
+        } catch (RuntimeException failure) {
+            LOG.debug("transaction not decided on its own connection id=[{}]", transactionId, failure);
+            return Outcome.UNKNOWN;
+        }
+    }
+
+    private <T> T inTransaction(String task, Work<T> work) {
         Connection connection = DataSourceUtils.getConnection(database);
         try {
-            return table.isRecorded(connection, transactionId);
+            return work.run(connection);
         } catch (SQLException failure) {
-            throw translate(
-                    "verifying before the commit that no caught SQL error has aborted the transaction", failure);
+            DataAccessException translated = new SQLExceptionSubclassTranslator().translate(task, null, failure);
+            throw translated != null ? translated : new UncategorizedSQLException(task, null, failure);
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
         }
-    }
-
-    private static DataAccessException translate(String task, SQLException failure) {
-        DataAccessException translated = new SQLExceptionSubclassTranslator().translate(task, null, failure);
-        return translated != null ? translated : new UncategorizedSQLException(task, null, failure);
     }
 
     @Override
     public Outcome check(ReceivedMessage message) {
-        return table.check(message);
+        return tableIn(message.property(ClientProperties.TRANSACTION_DATABASE).orElse(TableDatabases.DEFAULT))
+                .check(message);
     }
 
     @Override
     public void destroy() {
-        cleanup.shutdown();
+        background.shutdown();
     }
 }

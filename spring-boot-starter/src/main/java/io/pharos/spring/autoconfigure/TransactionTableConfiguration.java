@@ -1,6 +1,5 @@
 package io.pharos.spring.autoconfigure;
 
-import io.pharos.client.producer.JdbcTransactionChecker;
 import io.pharos.spring.internal.PharosProperties;
 import java.util.Objects;
 import javax.sql.DataSource;
@@ -45,8 +44,8 @@ final class TransactionTableConfiguration {
         PharosProperties.Producer producer = properties.producer();
         return new TransactionTable(
                 database,
-                new JdbcTransactionChecker(
-                        database, Objects.requireNonNull(producer.transactionTable()), producer.transactionRetention()),
+                Objects.requireNonNull(producer.transactionTable()),
+                producer.transactionRetention(),
                 new TableTransactions(database, managers));
     }
 }
