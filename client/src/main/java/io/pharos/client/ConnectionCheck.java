@@ -1,6 +1,7 @@
 package io.pharos.client;
 
 import io.pharos.client.error.PharosException;
+import io.pharos.client.error.TopicNotFoundException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
@@ -11,6 +12,7 @@ import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.remoting.RequestTable;
 import java.util.List;
@@ -39,7 +41,19 @@ final class ConnectionCheck implements AutoCloseable {
     /** {@code topics} are wire names. */
     void run(List<String> topics) {
         Route unused = Futures.join(first(nameServers, address -> route(address, PROBE_TOPIC)));
-        Futures.join(Futures.all(topics.stream().map(this::checkTopic).toList()));
+        Futures.join(Futures.all(topics.stream().map(this::checkUnlessEmpty).toList()));
+    }
+
+    /** A group's dead-letter topic does not exist before its first dead letter. */
+    private CompletableFuture<?> checkUnlessEmpty(String topic) {
+        return checkTopic(topic).handle((response, failure) -> {
+            if (failure != null
+                    && !(topic.startsWith(Names.DEAD_LETTERS)
+                            && Futures.unwrap(failure) instanceof TopicNotFoundException)) {
+                throw Futures.typed(failure);
+            }
+            return topic;
+        });
     }
 
     private CompletableFuture<Command> checkTopic(String topic) {

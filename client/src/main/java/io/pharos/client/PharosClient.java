@@ -90,7 +90,7 @@ public final class PharosClient implements AutoCloseable {
      * Checks, on new connections, that a name server responds, and that each topic has a master that responds and
      * accepts the credentials. It does not check rights on the topics. Takes up to three request timeouts.
      *
-     * @throws TopicNotFoundException when no running broker has one of the topics
+     * @throws TopicNotFoundException when no running broker has one of the topics, unless it is a dead-letter topic
      * @throws PharosException when the servers do not respond, or refuse this client
      */
     public void checkConnection(Collection<String> topics) {

@@ -7,7 +7,8 @@ import java.util.List;
 @FunctionalInterface
 public interface AcknowledgingListener {
     /**
-     * Returning does not acknowledge the messages. Throwing fails them, even after an acknowledgment.
+     * Returning does not acknowledge the messages. Throwing fails them, even after an acknowledgment. A
+     * {@code RejectedExecutionException} means that an executor is full: the call is repeated shortly, and uses no retry.
      *
      * @param messages unmodifiable, and never empty
      */

@@ -28,6 +28,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Settings of a consumer. Not thread-safe. Invalid values throw {@link InvalidArgumentException}.
  *
+ * <p>Four ways to consume cover most jobs. The manual's page "Java client" starts with the same table.
+ *
+ * <table>
+ *   <caption>Which way for which job</caption>
+ *   <tr><th>Job<th>Way
+ *   <tr><td>Process events quickly, in any order<td>{@link #listen}
+ *   <tr><td>Process each key's events in order<td>{@link #listenInOrder}
+ *   <tr><td>Share slow or uneven jobs among many workers<td>{@link #usePop}, then {@link #listen}
+ *   <tr><td>Copy or replay a topic in bulk<td>{@link #manualCommit}, then {@link #startPolling}
+ * </table>
+ *
  * <p>{@link #listen}, {@link #listenInOrder} and {@link #startPolling} return once the consumer has joined its group. They
  * throw {@link TopicNotFoundException} for a missing topic, and another {@link PharosException} when it cannot join.
  */
@@ -36,6 +47,12 @@ public final class ConsumerBuilder {
     private static final int DEFAULT_RETRIES = 16;
     private static final int MAX_BATCH_SIZE = 10_000;
     private static final Backoff POP_BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofHours(2));
+
+    /** The longest invisible time that brokers accept. */
+    private static final Duration MAX_POP_DELAY = Duration.ofDays(30);
+
+    /** Keeps an executor of the listener's size busy, without moving the backlog into its queue. */
+    private static final int UNACKNOWLEDGED_PER_THREAD = 4;
 
     /** As Apache RocketMQ's {@code consumeTimeout}. Without a limit, a forgotten acknowledgment would hold its queue. */
     private static final Duration MANUAL_TIMEOUT = Duration.ofMinutes(15);
@@ -47,6 +64,7 @@ public final class ConsumerBuilder {
     private @Nullable StartPosition start;
     private @Nullable Path offsetDirectory;
     private @Nullable Integer maxRetries;
+    private @Nullable Integer maxUnacknowledged;
     private boolean broadcast;
     private boolean registers = true;
     private boolean allowMissingTopics;
@@ -148,6 +166,15 @@ public final class ConsumerBuilder {
     }
 
     /**
+     * How many calls of a manual listener may be unacknowledged. Further calls wait, and their messages use no retry and no
+     * time. Default: four times {@link #threads}. Raise it for a listener that collects many calls before it acknowledges.
+     */
+    public ConsumerBuilder maxUnacknowledged(int calls) {
+        maxUnacknowledged = Arguments.inRange("maxUnacknowledged", calls, 1, 100_000);
+        return this;
+    }
+
+    /**
      * Memory for fetched, unprocessed messages, divided among the queues. Default 32 MiB. With 1, a listener that pops does
      * not prefetch.
      */
@@ -182,6 +209,7 @@ public final class ConsumerBuilder {
     /**
      * A delay that doubles with each retry of a listener, up to a maximum. It replaces {@link #retryDelayLevel} and
      * {@link #localRetryDelay}. A retry through the broker is then a timed message, which Apache RocketMQ 4 delivers at once.
+     * With {@link #usePop}, the limit is 30 days.
      */
     public ConsumerBuilder retryDelay(Duration first, Duration max) {
         Arguments.require(
@@ -249,8 +277,8 @@ public final class ConsumerBuilder {
 
     /**
      * Interrupts a listener call that takes longer, and has its message retried. An ordered listener's queue still waits until
-     * the call returns. A manual acknowledgment must also come within this time, by default 15 minutes. Other listeners have
-     * no limit by default.
+     * the call returns. A manual acknowledgment must also come within this time, by default 15 minutes. That time starts
+     * anew whenever an earlier call ends, because the work may have waited for it. Other listeners have no limit by default.
      */
     public ConsumerBuilder listenerTimeout(Duration value) {
         listenerTimeout = Arguments.duration("listenerTimeout", value);
@@ -270,7 +298,7 @@ public final class ConsumerBuilder {
 
     /**
      * As {@link #listen}, with several messages in a call. A call gets those that have been fetched, and never waits for
-     * more.
+     * more. See {@linkplain ConsumerBuilder the usual ways to consume} first.
      *
      * @param maxMessages 1 to 10,000
      */
@@ -282,7 +310,10 @@ public final class ConsumerBuilder {
                 (messages, unused) -> listener.onMessages(messages));
     }
 
-    /** As {@link #listenToBatches}, with one call at a time for each queue, in order. */
+    /**
+     * As {@link #listenToBatches}, with one call at a time for each queue, in order. See
+     * {@linkplain ConsumerBuilder the usual ways to consume} first.
+     */
     public PushConsumer listenToBatchesInOrder(int maxMessages, BatchListener listener) {
         return push(
                 ConsumerSettings.Mode.ORDERED, maxMessages, false, (messages, unused) -> listener.onMessages(messages));
@@ -290,7 +321,7 @@ public final class ConsumerBuilder {
 
     /**
      * As {@link #listenToBatches}, for a listener that acknowledges each call itself. Further calls do not wait for that,
-     * until several hundred messages are unacknowledged.
+     * up to {@link #maxUnacknowledged}. See {@linkplain ConsumerBuilder the usual ways to consume} first.
      *
      * @param maxMessages 1 for single messages
      */
@@ -298,7 +329,10 @@ public final class ConsumerBuilder {
         return push(ConsumerSettings.Mode.CONCURRENT, maxMessages, true, listener);
     }
 
-    /** As {@link #listenManually}, but the next call for a queue waits for the acknowledgment. */
+    /**
+     * As {@link #listenManually}, but the next call for a queue waits for the acknowledgment. See
+     * {@linkplain ConsumerBuilder the usual ways to consume} first.
+     */
     public PushConsumer listenManuallyInOrder(int maxMessages, AcknowledgingListener listener) {
         return push(ConsumerSettings.Mode.ORDERED, maxMessages, true, listener);
     }
@@ -311,12 +345,19 @@ public final class ConsumerBuilder {
         return consumer;
     }
 
-    /** Starts a consumer that receives and acknowledges single messages. Its group's settings decide about retries. */
+    /**
+     * Starts a consumer that receives and acknowledges single messages. Its group's settings decide about retries. It never
+     * renews an invisible time, so for slow jobs use {@link #usePop}, one of
+     * {@linkplain ConsumerBuilder the usual ways to consume}.
+     */
     public PopConsumer startPopping() {
         return pop(ConsumerSettings.Mode.POLL, null);
     }
 
-    /** As {@link #startPopping}, but a queue delivers nothing while the group holds a message of it. */
+    /**
+     * As {@link #startPopping}, but a queue delivers nothing while the group holds a message of it. See
+     * {@linkplain ConsumerBuilder the usual ways to consume} first.
+     */
     public PopConsumer startPoppingInOrder() {
         return pop(ConsumerSettings.Mode.ORDERED, null);
     }
@@ -324,6 +365,7 @@ public final class ConsumerBuilder {
     /**
      * Starts a consumer of the lite topics of a parent topic. The group's attribute {@code lite.bind.topic} must name that
      * parent. The consumer receives nothing until it subscribes to names, unless the group has {@code lite.sub.wildcard}.
+     * Other topics have {@linkplain ConsumerBuilder the usual ways to consume}.
      */
     public LiteConsumer startLite(String parentTopic) {
         Arguments.require(subscriptions.isEmpty(), "a lite consumer has only its parent topic; remove subscribe");
@@ -343,6 +385,7 @@ public final class ConsumerBuilder {
 
     private void requireNoListenerSettings() {
         Arguments.require(listenerTimeout == null, "this consumer has no listener; remove listenerTimeout");
+        Arguments.require(maxUnacknowledged == null, "this consumer has no listener; remove maxUnacknowledged");
         Arguments.require(
                 backoff == null && errorHandler == null && fatal.isEmpty() && popInvisibleTime == null && !startsPaused,
                 "this consumer has no listener; remove retryDelay, errorHandler, deadLetterOn, usePop and paused");
@@ -385,8 +428,14 @@ public final class ConsumerBuilder {
         int defaultRetries = mode == ConsumerSettings.Mode.ORDERED ? Integer.MAX_VALUE : DEFAULT_RETRIES;
         int retries = maxRetries == null ? defaultRetries : maxRetries;
         Duration timeout = listenerTimeout == null && isManual ? MANUAL_TIMEOUT : listenerTimeout;
-        ListenerSpec spec =
-                new ListenerSpec(listener, isManual, maxMessages, threads, timeout, errorHandler, List.copyOf(fatal));
+        Arguments.require(
+                isManual || maxUnacknowledged == null,
+                "maxUnacknowledged needs a listener that acknowledges manually; limit this one by its threads");
+        int maxOpenCalls = isManual
+                ? Objects.requireNonNullElse(maxUnacknowledged, UNACKNOWLEDGED_PER_THREAD * threads)
+                : Integer.MAX_VALUE;
+        ListenerSpec spec = new ListenerSpec(
+                listener, isManual, maxMessages, threads, maxOpenCalls, timeout, errorHandler, List.copyOf(fatal));
         Dispatcher dispatcher = popInvisibleTime != null
                 ? popDispatcher(settings(mode), spec, retries, popInvisibleTime)
                 : new PullDispatcher(
@@ -406,6 +455,9 @@ public final class ConsumerBuilder {
     private Dispatcher popDispatcher(
             ConsumerSettings settings, ListenerSpec spec, int retries, Duration invisibleTime) {
         Arguments.require(retryDelayLevel == 0, "pop has no delay levels; use retryDelay");
+        Arguments.require(
+                backoff == null || backoff.max().compareTo(MAX_POP_DELAY) <= 0,
+                "brokers delay the retry of a popped message by at most 30 days; lower the retry delay");
         return new PopDispatcher(
                 context,
                 settings,

@@ -2,10 +2,18 @@ package io.pharos.client.consumer;
 
 import io.pharos.client.message.ReceivedMessage;
 
-/** Why a listener call has failed, and what should happen to its message. */
-record Failure(Throwable cause, ListenerErrorHandler.Action action) {
+/**
+ * Why a listener call has failed, and what should happen to its messages.
+ *
+ * @param counts false if no message is known to be the cause. Each then gets another call, which is not a retry.
+ */
+record Failure(Throwable cause, ListenerErrorHandler.Action action, boolean counts) {
+    static Failure uncounted(Throwable cause) {
+        return new Failure(cause, ListenerErrorHandler.Action.RETRY, false);
+    }
+
     static Failure retry(Throwable cause) {
-        return new Failure(cause, ListenerErrorHandler.Action.RETRY);
+        return new Failure(cause, ListenerErrorHandler.Action.RETRY, true);
     }
 
     boolean isSkipped() {

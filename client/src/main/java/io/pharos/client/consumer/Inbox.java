@@ -13,6 +13,7 @@ final class Inbox {
     private final Condition changed;
     private boolean closed;
     private boolean paused;
+    private boolean throttled;
 
     Inbox(ConsumerContext context) {
         this.context = context;
@@ -32,8 +33,8 @@ final class Inbox {
     @Nullable
     AssignedQueue take(long timeoutNanos) {
         long remaining = timeoutNanos;
-        while (!closed && ((!paused && !deliverable.isEmpty()) || remaining > 0)) {
-            AssignedQueue queue = paused ? null : deliverable.poll();
+        while (!closed && ((!isHeld() && !deliverable.isEmpty()) || remaining > 0)) {
+            AssignedQueue queue = isHeld() ? null : deliverable.poll();
             if (queue != null) {
                 queue.listed = false;
                 if (isDeliverable(queue)) {
@@ -54,6 +55,18 @@ final class Inbox {
     void setPaused(boolean value) {
         paused = value;
         changed.signalAll();
+    }
+
+    /** As {@link #setPaused}, while the listener has its maximum of unacknowledged calls. */
+    void setThrottled(boolean value) {
+        if (throttled && !value) {
+            changed.signalAll();
+        }
+        throttled = value;
+    }
+
+    private boolean isHeld() {
+        return paused || throttled;
     }
 
     boolean isClosed() {

@@ -2,6 +2,8 @@ package io.pharos.client.consumer;
 
 import io.pharos.base.Scheduler;
 import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.QueuedCall;
+import io.pharos.client.internal.tracing.ObservedMessages;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.remoting.LogLimiter;
@@ -10,7 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +26,12 @@ final class ListenerCalls {
     private static final Duration WATCHDOG_PERIOD = Duration.ofMillis(100);
     private static final int MAX_NESTED_CAUSES = 16;
 
+    /** The delay of another call after the listener's executor has rejected one. */
+    private static final Duration REJECTION_DELAY = Duration.ofMillis(100);
+
+    /** An executor may discard work silently. After this wait, the messages get another call. */
+    private static final Duration MAX_QUEUED_TIME = Duration.ofMinutes(15);
+
     final ListenerSpec spec;
 
     private final ClientContext client;
@@ -32,6 +42,12 @@ final class ListenerCalls {
 
     /** The calls without an outcome. Empty unless there is a timeout. */
     private final Set<Call> open = ConcurrentHashMap.newKeySet();
+
+    /** Orders the starts and returns of manual calls. */
+    private final AtomicLong events = new AtomicLong();
+
+    /** The earliest start among the calls that the listener has acknowledged or failed since the watchdog last ran. */
+    private final AtomicLong progress = new AtomicLong(Long.MAX_VALUE);
 
     private volatile Scheduler.Cancellation watchdog = () -> {};
     private volatile boolean closed;
@@ -59,8 +75,9 @@ final class ListenerCalls {
         if (timeout != null) {
             watchdog = client.scheduler().every(WATCHDOG_PERIOD, () -> {
                 long now = client.clock().monotonicNanos();
+                long earliestEnded = progress.getAndSet(Long.MAX_VALUE);
                 open.stream()
-                        .filter(call -> now - call.startNanos >= timeout.toNanos())
+                        .filter(call -> call.isOverdue(now, earliestEnded, timeout))
                         .forEach(Call::expire);
             });
         }
@@ -76,11 +93,26 @@ final class ListenerCalls {
         return new Call(messages, caller);
     }
 
+    /** What a {@link QueuedCall} has reported. */
+    private enum Work {
+        UNKNOWN,
+        QUEUED,
+        STARTED
+    }
+
     /** One call of the listener. Its outcome is reported once: by {@link #run}, or else to the caller. */
-    final class Call implements Acknowledgment {
+    final class Call implements Acknowledgment, QueuedCall {
         private final List<ReceivedMessage> messages;
         private final Caller caller;
         private final long startNanos = client.clock().monotonicNanos();
+
+        private final long startEvent = spec.isManual() ? events.incrementAndGet() : 0;
+        private long returnEvent;
+
+        /** From when the timeout counts. */
+        private long timedNanos = startNanos;
+
+        private Work work = Work.UNKNOWN;
 
         /** Null once the listener has returned. */
         private @Nullable Thread thread = Thread.currentThread();
@@ -91,6 +123,9 @@ final class ListenerCalls {
 
         /** Whether the failure is a timeout or a refusal, which the error handler does not see. */
         private volatile boolean failedByClient;
+
+        /** Whether the work has never begun, so that the failure is not that of the messages. */
+        private volatile boolean hasNotRun;
 
         private Call(List<ReceivedMessage> messages, Caller caller) {
             this.messages = messages;
@@ -108,7 +143,10 @@ final class ListenerCalls {
             }
             Throwable thrown = null;
             try {
-                spec.listener().onMessages(messages, this);
+                spec.listener()
+                        .onMessages(
+                                observed.length == 1 ? messages : new ObservedMessages(messages, List.of(observed)),
+                                this);
             } catch (Throwable any) {
                 thrown = any;
             }
@@ -116,13 +154,18 @@ final class ListenerCalls {
             Throwable outcome;
             synchronized (this) {
                 thread = null;
+                returnEvent = spec.isManual() ? events.incrementAndGet() : 0;
+                hasNotRun |= failure == null && spec.isManual() && thrown instanceof RejectedExecutionException;
                 settled |= thrown != null || !spec.isManual();
                 // Also after an acknowledgment, because a transaction around the listener commits only as it returns.
                 if (failure == null) {
                     failure = thrown;
                 }
                 outcome = failure;
-                isReady = claimOutcome();
+                isReady = !hasNotRun && claimOutcome();
+            }
+            if (hasNotRun) {
+                Scheduler.Cancellation unused = client.scheduler().schedule(REJECTION_DELAY, this::reportLate);
             }
             // An interrupt that was meant for the listener must not cancel the acknowledgment, or hit the next call.
             Thread.interrupted();
@@ -131,6 +174,39 @@ final class ListenerCalls {
                 observed[i].ended(thrown != null ? thrown : outcome);
             }
             return isReady;
+        }
+
+        private void reportLate() {
+            synchronized (this) {
+                if (!claimOutcome()) {
+                    return;
+                }
+            }
+            caller.settled(this);
+        }
+
+        @Override
+        public synchronized void queued() {
+            work = Work.QUEUED;
+        }
+
+        @Override
+        public synchronized boolean started() {
+            work = Work.STARTED;
+            timedNanos = client.clock().monotonicNanos();
+            return !reported && !closed && failure == null;
+        }
+
+        /**
+         * Work that the listener has passed on may be waiting for that of earlier calls, so its time starts anew whenever one
+         * of those ends. They are finite, so a forgotten acknowledgment still times out.
+         */
+        private synchronized boolean isOverdue(long nowNanos, long earliestEnded, Duration timeout) {
+            if (work != Work.STARTED && thread == null && earliestEnded < returnEvent) {
+                timedNanos = nowNanos;
+            }
+            long limitNanos = Math.max(timeout.toNanos(), work == Work.QUEUED ? MAX_QUEUED_TIME.toNanos() : 0);
+            return nowNanos - timedNanos >= limitNanos;
         }
 
         /** Fails the messages instead of {@link #run}. */
@@ -151,6 +227,7 @@ final class ListenerCalls {
 
         private void settle(@Nullable Throwable cause) {
             synchronized (this) {
+                progress.accumulateAndGet(startEvent, Math::min);
                 if (reported || failure != null) {
                     return;
                 }
@@ -169,6 +246,7 @@ final class ListenerCalls {
                     return;
                 }
                 if (failure == null) {
+                    hasNotRun = work == Work.QUEUED;
                     failure = new TimeoutException(
                             thread != null
                                     ? "the listener timed out"
@@ -205,6 +283,16 @@ final class ListenerCalls {
             // The outcome no longer changes.
             Throwable cause = failure;
             ReceivedMessage first = messages.get(0);
+            if (cause != null && hasNotRun) {
+                if (failures.allows()) {
+                    LOG.warn(
+                            "listener's executor has not run a call, which is repeated; lower maxUnacknowledged group=[{}]"
+                                    + " reason=[{}]",
+                            settings.group(),
+                            cause.toString());
+                }
+                return Failure.uncounted(cause);
+            }
             client.metrics()
                     .processed(
                             groupName,
@@ -222,10 +310,11 @@ final class ListenerCalls {
                         first.retries(),
                         cause);
             }
+            if (messages.size() > 1) {
+                return Failure.uncounted(cause);
+            }
             // After a close, the message is delivered again whatever the handler decides.
-            return failedByClient || closed || messages.size() > 1
-                    ? Failure.retry(cause)
-                    : new Failure(cause, decide(first, cause));
+            return failedByClient || closed ? Failure.retry(cause) : new Failure(cause, decide(first, cause), true);
         }
 
         @Override

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A listener, and how it is called.
  *
  * @param isManual whether returning leaves the messages unacknowledged
+ * @param maxOpenCalls the calls that may lack an outcome at a time
  * @param timeout for a call and its acknowledgment; null for none
  * @param fatal the exceptions that make a message a dead letter at once
  */
@@ -16,6 +17,7 @@ record ListenerSpec(
         boolean isManual,
         int maxBatchSize,
         int threads,
+        int maxOpenCalls,
         @Nullable Duration timeout,
         @Nullable ListenerErrorHandler errorHandler,
         List<Class<? extends Throwable>> fatal) {}

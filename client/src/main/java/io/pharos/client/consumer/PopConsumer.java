@@ -47,6 +47,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +60,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PopConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PopConsumer.class);
+    private static final int ANY_QUEUE = -1;
     private static final long MAX_POLL_MILLIS = 15_000;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -226,6 +228,11 @@ public final class PopConsumer implements AutoCloseable {
      * @return empty if none arrived in time
      */
     public List<PoppedMessage> receive(int maxMessages, Duration invisibleTime, Duration wait) {
+        return receive(maxMessages, invisibleTime, wait, false);
+    }
+
+    /** With {@code sparesLast}, the delivery of a {@link PoppedMessage#isLastAttempt} that is a retry does not count. */
+    List<PoppedMessage> receive(int maxMessages, Duration invisibleTime, Duration wait, boolean sparesLast) {
         Arguments.inRange(
                 "maxMessages", maxMessages, 1, liteClientId == null ? BulkPop.MAX_MESSAGES : PopMessage.MAX_MESSAGES);
         long invisibleMillis =
@@ -240,7 +247,7 @@ public final class PopConsumer implements AutoCloseable {
             List<PharosException> failures = new ArrayList<>();
             for (MessageQueue source : sources) {
                 try {
-                    List<PoppedMessage> messages = pop(source, maxMessages, invisibleMillis);
+                    List<PoppedMessage> messages = pop(source, ANY_QUEUE, maxMessages, invisibleMillis, sparesLast);
                     failing.remove(source.brokerName());
                     popFailures.remove(source);
                     if (!messages.isEmpty()) {
@@ -268,6 +275,12 @@ public final class PopConsumer implements AutoCloseable {
                     .forEach(source -> events.add(notification(source)));
             awaitAny(events, failures.isEmpty() ? leftMillis : Math.min(leftMillis, RETRY_DELAY.toMillis()));
         }
+    }
+
+    /** Receives at most one message of a queue, without waiting. Its topic is a wire name. */
+    List<PoppedMessage> receiveOne(MessageQueue queue, Duration invisibleTime) {
+        checkOpen();
+        return pop(queue, queue.queueId(), 1, invisibleTime.toMillis(), false);
     }
 
     /** Ends a message's delivery. Throws {@link BrokerException} with code 208 if its invisible time has ended. */
@@ -378,13 +391,15 @@ public final class PopConsumer implements AutoCloseable {
         return sources;
     }
 
-    private List<PoppedMessage> pop(MessageQueue source, int maxMessages, long invisibleMillis) {
+    private List<PoppedMessage> pop(
+            MessageQueue source, int queueId, int maxMessages, long invisibleMillis, boolean sparesLast) {
         Subscription subscription =
                 Objects.requireNonNull(settings.subscriptions().get(source.topic()));
         String address = masterOf(source.topic(), source.brokerName());
         Request request = liteClientId != null
                 ? litePop(liteClientId, source, maxMessages, invisibleMillis)
-                : bulkPop(subscription, maxMessages, invisibleMillis);
+                : new BulkPop(
+                        ordinaryPop(subscription, queueId, maxMessages, invisibleMillis), maxMessages, sparesLast);
         Command response = Futures.join(rpc.call(address, request, context.requestTimeout()));
         if (response.code() == PopCodes.POLLING_TIMEOUT) {
             return List.of();
@@ -396,6 +411,8 @@ public final class PopConsumer implements AutoCloseable {
         boolean unusedChange = isBulk ? plainBrokers.remove(broker) : plainBrokers.add(broker);
         String topic = context.namespace().unwrap(source.topic());
         List<PoppedMessage> messages = new ArrayList<>();
+        IntPredicate isLastAttempt = BulkPop.lastAttempts(response.ext());
+        int position = 0;
         for (MessageRecord record : Records.of(response.body())) {
             if (InnerBatch.isBatch(record.sysFlag())) {
                 packedTopic = topic;
@@ -410,8 +427,12 @@ public final class PopConsumer implements AutoCloseable {
                 receipt = isBulk ? BulkPop.receipt(answer, record, broker) : answer.receipt(record, broker);
             }
             MessageQueue queue = new MessageQueue(topic, broker, record.queueId());
-            PoppedMessage popped =
-                    new PoppedMessage(new PulledMessage(record, topic, queue, 0), source.topic(), receipt, isBulk);
+            PoppedMessage popped = new PoppedMessage(
+                    new PulledMessage(record, topic, queue, 0),
+                    source.topic(),
+                    receipt,
+                    isBulk,
+                    isLastAttempt.test(position++));
             if (PullResult.matches(record, subscription.tags())) {
                 messages.add(popped);
             } else {
@@ -432,11 +453,11 @@ public final class PopConsumer implements AutoCloseable {
         }
     }
 
-    private BulkPop bulkPop(Subscription subscription, int maxMessages, long invisibleMillis) {
-        PopMessage ordinary = new PopMessage(
+    private PopMessage ordinaryPop(Subscription subscription, int queueId, int maxMessages, long invisibleMillis) {
+        return new PopMessage(
                 settings.group(),
                 subscription.topic(),
-                -1,
+                queueId,
                 Math.min(maxMessages, PopMessage.MAX_MESSAGES),
                 invisibleMillis,
                 0,
@@ -446,7 +467,6 @@ public final class PopConsumer implements AutoCloseable {
                 subscription.expression(),
                 settings.mode() == ConsumerSettings.Mode.ORDERED,
                 null);
-        return new BulkPop(ordinary, maxMessages);
     }
 
     private PopLiteMessage litePop(String clientId, MessageQueue source, int maxMessages, long invisibleMillis) {

@@ -30,6 +30,7 @@ final class PopDelivery {
     private final Policy policy;
     private final ListenerCalls calls;
     private final PopWorkers workers;
+    private final LastAttempts lastAttempts;
     private final PopLeases leases;
     private final PopOutcomes outcomes;
     private final LogLimiter warnings;
@@ -43,7 +44,9 @@ final class PopDelivery {
             PopConsumer consumer,
             Policy policy,
             ListenerCalls calls,
-            PopWorkers workers) {
+            PopWorkers workers,
+            LastAttempts lastAttempts) {
+        this.lastAttempts = lastAttempts;
         this.client = client;
         this.settings = settings;
         this.consumer = consumer;
@@ -61,7 +64,7 @@ final class PopDelivery {
     }
 
     /** Passes the messages of a pop to the listener threads. */
-    void submit(List<PoppedMessage> messages) {
+    PopWorkers.Hold submit(List<PoppedMessage> messages) {
         leases.hold(messages);
         PopWorkers.Hold hold = workers.hold(messages);
         int perCall = calls.spec.maxBatchSize();
@@ -70,24 +73,37 @@ final class PopDelivery {
             Task task = new Task(hold, ofCall);
             workers.execute(hold, ofCall, () -> task.step(task::begin));
         }
+        return hold;
     }
 
     /** Returns the messages that have waited this long for a thread to the group, without using a retry. Does not block. */
     void giveBackWaiting(Duration minWait) {
-        giveBack(workers.takeWaiting(minWait), Duration.ZERO);
+        var unused = giveBack(workers.takeWaiting(minWait), Duration.ZERO);
     }
 
-    /** As {@link #giveBackWaiting}, for messages of a pop that are not submitted. */
-    void decline(List<PoppedMessage> messages) {
+    /** As {@link #giveBackWaiting}, for messages of a pop that are not submitted. The future never fails. */
+    CompletableFuture<Void> decline(List<PoppedMessage> messages, Duration delay) {
         workers.addReturning(messages.size());
-        giveBack(messages, Duration.ZERO);
+        return giveBack(messages, delay);
+    }
+
+    /** Keeps the messages, which are not submitted yet, but has the broker not count their delivery. The future never fails. */
+    CompletableFuture<Void> uncount(List<PoppedMessage> messages) {
+        return Futures.all(messages.stream()
+                .map(message -> CompletableFuture.completedFuture(message)
+                        .thenCompose(same -> consumer.change(message, policy.invisibleTime(), true))
+                        .exceptionally(failure -> {
+                            requestFailed("protection of a last attempt", failure);
+                            return null;
+                        }))
+                .toList());
     }
 
     /** Keeps the calls that a close cuts short from using a retry. Their messages stay invisible, because they may still run. */
     void abandon() {
         List<PoppedMessage> messages = leases.held();
         workers.addReturning(messages.size());
-        giveBack(messages, policy.invisibleTime());
+        var unused = giveBack(messages, policy.invisibleTime());
     }
 
     /** See {@link PopOutcomes#repeatFailed}. */
@@ -95,12 +111,12 @@ final class PopDelivery {
         outcomes.repeatFailed();
     }
 
-    private void giveBack(List<PoppedMessage> messages, Duration delay) {
-        for (PoppedMessage message : messages) {
-            var unused = leases.releaseAsync(message)
-                    .thenCompose(released -> outcomes.giveBack(message, delay))
-                    .whenComplete((sent, failure) -> workers.addReturning(-1));
-        }
+    private CompletableFuture<Void> giveBack(List<PoppedMessage> messages, Duration delay) {
+        return Futures.all(messages.stream()
+                .map(message -> leases.releaseAsync(message)
+                        .thenCompose(released -> outcomes.giveBack(message, delay))
+                        .whenComplete((sent, failure) -> workers.addReturning(-1)))
+                .toList());
     }
 
     /** The messages of one call, which get a call each if it fails. One thread at a time works on it. */
@@ -182,9 +198,12 @@ final class PopDelivery {
             PoppedMessage first = popped.get(0);
             if (failure == null || failure.isSkipped()) {
                 acknowledge(popped);
-            } else if (popped.size() > 1) {
-                unbatched.addAll(popped);
-            } else if (failure.isFinal(first.message(), policy.maxRetries()) && tryDeadLetter(first, failure)) {
+            } else if (!failure.counts()) {
+                for (int i = popped.size() - 1; i >= 0; i--) {
+                    unbatched.addFirst(popped.get(i));
+                }
+            } else if ((first.isLastAttempt() || failure.isFinal(first.message(), policy.maxRetries()))
+                    && tryDeadLetter(first, failure)) {
                 acknowledge(popped);
             } else {
                 Duration delay = policy.backoff().after(first.message().retries());
@@ -215,6 +234,7 @@ final class PopDelivery {
 
         private void end() {
             all.forEach(leases::release);
+            workers.taskEnded();
             var unused = (acks.size() == 1 ? acks.get(0) : Futures.all(acks))
                     .thenRun(() -> workers.release(hold, all.size()));
         }
@@ -229,6 +249,7 @@ final class PopDelivery {
             return true;
         } catch (PharosException refused) {
             requestFailed("dead letter with its cause", refused);
+            lastAttempts.deadLetterRefused();
             return false;
         }
     }

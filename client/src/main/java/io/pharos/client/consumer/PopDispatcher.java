@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +38,15 @@ final class PopDispatcher implements Dispatcher {
     private final Duration invisibleTime;
     private final ListenerCalls calls;
     private final PopWorkers workers;
+    private final LastAttempts lastAttempts;
     private final LogLimiter failures;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile Scheduler.Cancellation renewals = () -> {};
     private volatile Scheduler.Cancellation returns = () -> {};
     private boolean closed;
+
+    /** The last message that was started alone. Used by the popping thread. */
+    private PopWorkers.@Nullable Hold lone;
 
     PopDispatcher(
             ClientContext client,
@@ -57,7 +62,8 @@ final class PopDispatcher implements Dispatcher {
         groupName = client.namespace().unwrap(settings.group());
         invisibleTime = policy.invisibleTime();
         workers = new PopWorkers(client, settings, calls.spec, invisibleTime);
-        delivery = new PopDelivery(client, settings, consumer, policy, calls, workers);
+        lastAttempts = new LastAttempts(policy.maxRetries());
+        delivery = new PopDelivery(client, settings, consumer, policy, calls, workers, lastAttempts);
         failures = new LogLimiter(client.clock(), "failed pops", Duration.ofSeconds(30), 5);
     }
 
@@ -91,12 +97,11 @@ final class PopDispatcher implements Dispatcher {
 
     private void pop(int room) throws InterruptedException {
         try {
-            List<PoppedMessage> messages = withoutSurplusRetries(consumer.receive(room, invisibleTime, WAIT));
-            if (!consumer.allowsPrefetch()) {
-                workers.suspendPrefetch();
-            }
-            if (!messages.isEmpty()) {
-                delivery.submit(messages);
+            MessageQueue deferred = lastAttempts.pollDeferred();
+            if (deferred == null) {
+                submit(consumer.receive(room, invisibleTime, WAIT, true));
+            } else {
+                popAlone(deferred);
             }
             if (!workers.isDelivering()) {
                 delivery.giveBackWaiting(Duration.ZERO);
@@ -107,6 +112,77 @@ final class PopDispatcher implements Dispatcher {
             }
             boolean unused = stopping.await(1, TimeUnit.SECONDS);
         }
+    }
+
+    private void submit(List<PoppedMessage> popped) throws InterruptedException {
+        // In a group that allows no retry, a crash would make dead letters of all prefetched messages.
+        if (!consumer.allowsPrefetch() || popped.stream().anyMatch(PoppedMessage::isLastAttempt)) {
+            workers.suspendPrefetch();
+        }
+        List<PoppedMessage> messages = protectLastAttempts(withoutSurplusRetries(popped));
+        if (!messages.isEmpty()) {
+            PopWorkers.Hold unused = delivery.submit(messages);
+        }
+    }
+
+    /** Returns the messages that may run as usual. None runs before the broker has responded. See {@link LastAttempts}. */
+    private List<PoppedMessage> protectLastAttempts(List<PoppedMessage> messages) throws InterruptedException {
+        List<PoppedMessage> last =
+                messages.stream().filter(lastAttempts::needsProtection).toList();
+        if (last.isEmpty()) {
+            return messages;
+        }
+        // The later messages of an ordered queue must not overtake one that is given back.
+        List<PoppedMessage> back = settings.mode() == ConsumerSettings.Mode.ORDERED ? messages : last;
+        if (isLoneRunning()) {
+            delivery.decline(back, invisibleTime).join();
+        } else if (!lastAttempts.runsAlone()) {
+            // The broker has spared those that have reached the group's limit.
+            delivery.uncount(last.stream()
+                            .filter(message -> !message.isLastAttempt())
+                            .toList())
+                    .join();
+            return messages;
+        } else if (workers.isIdle()
+                && last.get(0).equals(messages.get(0))
+                && !last.get(0).isLastAttempt()) {
+            // This delivery counts, and so needs no second pop.
+            delivery.decline(messages.subList(1, messages.size()), Duration.ZERO)
+                    .join();
+            lastAttempts.defer(last.subList(1, last.size()));
+            lastAttempts.spendLoneRun();
+            runAlone(messages.get(0));
+            return List.of();
+        } else {
+            delivery.decline(back, Duration.ZERO).join();
+            lastAttempts.defer(last);
+        }
+        return messages.stream().filter(message -> !back.contains(message)).toList();
+    }
+
+    /** Another consumer may have taken the message. The wait counts all the same, because it has idled the threads. */
+    private void popAlone(MessageQueue queue) throws InterruptedException {
+        workers.awaitQuiet(invisibleTime);
+        if (!workers.isDelivering() || isLoneRunning()) {
+            return;
+        }
+        List<PoppedMessage> one = consumer.receiveOne(queue, invisibleTime);
+        lastAttempts.spendLoneRun();
+        if (one.stream().anyMatch(lastAttempts::needsProtection)) {
+            runAlone(one.get(0));
+        } else {
+            submit(one);
+        }
+    }
+
+    /** A call that outlasts an invisible time no longer keeps others from starting, so one that hangs stops nothing. */
+    private void runAlone(PoppedMessage message) throws InterruptedException {
+        lone = delivery.submit(List.of(message));
+        workers.awaitQuiet(invisibleTime);
+    }
+
+    private boolean isLoneRunning() {
+        return lone != null && !workers.isReleased(lone);
     }
 
     /**
@@ -122,7 +198,7 @@ final class PopDispatcher implements Dispatcher {
         }
         if (!surplus.isEmpty()) {
             workers.suspendPrefetch();
-            delivery.decline(surplus);
+            var unused = delivery.decline(surplus, Duration.ZERO);
         }
         return kept;
     }

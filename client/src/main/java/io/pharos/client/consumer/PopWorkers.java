@@ -6,6 +6,7 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.internal.pull.BulkPop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,12 +18,14 @@ import java.util.function.BooleanSupplier;
 
 /** The threads of a pop listener, and the state that decides whether it pops more. Thread-safe. */
 final class PopWorkers {
-    /** Bounds the popped messages that wait for a manual acknowledgment, as the buffer of a queue does for pulls. */
+    /** Bounds the popped messages whose acknowledgment the broker has not confirmed. */
     private static final int MAX_HELD_MESSAGES = 512;
 
     private final Clock clock;
     private final int threads;
     private final int perCall;
+    private final int maxOpenCalls;
+    private final int maxHeldMessages;
     private final boolean isOrdered;
     private final PrefetchWindow window;
     private final ThreadPoolExecutor pool;
@@ -34,6 +37,11 @@ final class PopWorkers {
     /** Tasks whose call has timed out. Each has an additional thread. */
     private int stuck;
 
+    /** Tasks whose messages have no outcome yet. With manual acknowledgments, they outlast their calls. */
+    private int openTasks;
+
+    private final Set<Hold> holds = new HashSet<>();
+    private boolean awaitsQuiet;
     private int heldMessages;
     private long heldBytes;
 
@@ -47,9 +55,11 @@ final class PopWorkers {
     /** The messages of one pop. They share the memory of its response, which counts until the last one is released. */
     static final class Hold {
         private final long bytes;
+        private final long poppedNanos;
         private int messages;
 
-        private Hold(int messages, long bytes) {
+        private Hold(int messages, long bytes, long poppedNanos) {
+            this.poppedNanos = poppedNanos;
             this.messages = messages;
             this.bytes = bytes;
         }
@@ -83,6 +93,9 @@ final class PopWorkers {
         clock = client.clock();
         threads = spec.threads();
         perCall = spec.maxBatchSize();
+        maxOpenCalls = spec.maxOpenCalls();
+        int calls = spec.isManual() ? Math.max(threads, maxOpenCalls) : threads;
+        maxHeldMessages = Math.max(MAX_HELD_MESSAGES, calls * PopMessage.MAX_MESSAGES);
         isOrdered = settings.mode() == ConsumerSettings.Mode.ORDERED;
         // The duration of a manual listener's call says nothing about its work.
         int prefetchBytes = isOrdered || spec.isManual() ? 0 : settings.prefetchBytes();
@@ -124,9 +137,8 @@ final class PopWorkers {
 
     private int room(long nowNanos) {
         int prefetch = window.size(heldBytes, nowNanos);
-        int maxHeld = Math.max(MAX_HELD_MESSAGES, threads * PopMessage.MAX_MESSAGES) + 2 * prefetch;
-        int idle = idle();
-        if (paused || heldMessages >= maxHeld) {
+        int idle = Math.min(idle(), maxOpenCalls - openTasks);
+        if (paused || heldMessages >= maxHeldMessages + 2 * prefetch) {
             return 0;
         }
         if (prefetch == 0) {
@@ -140,7 +152,7 @@ final class PopWorkers {
 
     /** Wakes the popping thread only if it can go on, because this runs for every message. */
     private void signal(long nowNanos) {
-        if (stopped || (!popping && room(nowNanos) > 0)) {
+        if (stopped || awaitsQuiet || (!popping && room(nowNanos) > 0)) {
             notifyAll();
         }
     }
@@ -167,6 +179,7 @@ final class PopWorkers {
     synchronized void execute(Hold hold, List<PoppedMessage> fresh, Runnable task) {
         if (!pool.isShutdown()) {
             busy++;
+            openTasks += fresh.isEmpty() ? 0 : 1;
             pool.execute(new Job(hold, fresh, task));
         }
     }
@@ -175,6 +188,11 @@ final class PopWorkers {
         busy--;
         window.processed(messages, startNanos, endNanos);
         signal(endNanos);
+    }
+
+    synchronized void taskEnded() {
+        openTasks--;
+        signal(clock.monotonicNanos());
     }
 
     /** Cancels the first calls that have waited this long for a thread. Their messages count as returning instead of held. */
@@ -188,6 +206,7 @@ final class PopWorkers {
             }
             if (!job.fresh.isEmpty() && pool.remove(job)) {
                 busy--;
+                openTasks--;
                 taken.addAll(job.fresh);
                 release(job.hold, job.fresh.size());
             }
@@ -204,7 +223,38 @@ final class PopWorkers {
         heldMessages += messages.size();
         heldBytes += bytes;
         window.popped(messages.size(), bytes);
-        return new Hold(messages.size(), bytes);
+        Hold hold = new Hold(messages.size(), bytes, clock.monotonicNanos());
+        holds.add(hold);
+        return hold;
+    }
+
+    /** Whether no message waits for its call or its manual acknowledgment. */
+    synchronized boolean isIdle() {
+        return openTasks == 0;
+    }
+
+    synchronized boolean isReleased(Hold hold) {
+        return hold.messages == 0;
+    }
+
+    /** Waits until every held message has its outcome or is older than {@code maxAge}, or for a stop. */
+    synchronized void awaitQuiet(Duration maxAge) throws InterruptedException {
+        awaitsQuiet = true;
+        try {
+            while (!stopped) {
+                long now = clock.monotonicNanos();
+                long leftNanos = holds.stream()
+                        .mapToLong(hold -> maxAge.toNanos() - (now - hold.poppedNanos))
+                        .max()
+                        .orElse(0);
+                if (leftNanos <= 0) {
+                    return;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+            }
+        } finally {
+            awaitsQuiet = false;
+        }
     }
 
     synchronized void release(Hold hold, int messages) {
@@ -212,6 +262,7 @@ final class PopWorkers {
         hold.messages -= messages;
         if (hold.messages == 0) {
             heldBytes -= hold.bytes;
+            holds.remove(hold);
         }
         signal(clock.monotonicNanos());
     }

@@ -8,9 +8,16 @@ public final class PoppedMessage {
     private final PulledMessage message;
     private final String wireTopic;
     private final boolean allowsBatchAck;
+    private final boolean isLastAttempt;
     private volatile PopReceipt receipt;
 
-    PoppedMessage(PulledMessage message, String wireTopic, PopReceipt receipt, boolean allowsBatchAck) {
+    PoppedMessage(
+            PulledMessage message,
+            String wireTopic,
+            PopReceipt receipt,
+            boolean allowsBatchAck,
+            boolean isLastAttempt) {
+        this.isLastAttempt = isLastAttempt;
         this.allowsBatchAck = allowsBatchAck;
         this.message = message;
         this.wireTopic = wireTopic;
@@ -33,6 +40,11 @@ public final class PoppedMessage {
     /** Whether its broker reports an invalid receipt in a batch of acknowledgments. */
     boolean allowsBatchAck() {
         return allowsBatchAck;
+    }
+
+    /** Whether its broker has said that the group does not retry it again. */
+    boolean isLastAttempt() {
+        return isLastAttempt;
     }
 
     PopReceipt receipt() {

@@ -7,12 +7,14 @@ import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.route.Names;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,9 @@ final class PullDispatcher implements Dispatcher {
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
 
     private int started;
+
+    /** The calls without an outcome. Guarded by the consumer's guard. */
+    private int openCalls;
 
     /** A listener thread. */
     private final class Worker {
@@ -61,7 +66,7 @@ final class PullDispatcher implements Dispatcher {
         @Override
         public void settled(ListenerCalls.Call call) {
             Failure failure = call.finish();
-            context.guard.run(() -> retries.apply(deliveries, failure));
+            context.guard.run(() -> apply(deliveries, failure));
         }
     }
 
@@ -191,10 +196,20 @@ final class PullDispatcher implements Dispatcher {
         Failure failure = isSettled ? call.finish() : null;
         return context.guard.get(() -> {
             if (isSettled) {
-                retries.apply(deliveries, failure);
+                apply(deliveries, failure);
             }
             return next(worker);
         });
+    }
+
+    private void apply(List<Delivery> deliveries, @Nullable Failure failure) {
+        retries.apply(deliveries, failure);
+        addOpenCalls(-1);
+    }
+
+    private void addOpenCalls(int change) {
+        openCalls += change;
+        member.inbox.setThrottled(openCalls >= calls.spec.maxOpenCalls());
     }
 
     private boolean isRefused(List<ReceivedMessage> messages, ListenerCalls.Call call) {
@@ -215,21 +230,26 @@ final class PullDispatcher implements Dispatcher {
             workers.remove(worker);
             return List.of();
         }
-        AssignedQueue queue = null;
-        while (queue == null && !member.inbox.isClosed()) {
+        while (!member.inbox.isClosed()) {
             // An interrupt that was meant for a listener must not end the worker or hit the next call.
             Thread.interrupted();
             try {
-                queue = member.inbox.take(Long.MAX_VALUE);
+                AssignedQueue queue = member.inbox.take(Long.MAX_VALUE);
+                List<Delivery> deliveries = queue == null ? List.of() : take(queue);
+                if (!deliveries.isEmpty()) {
+                    addOpenCalls(1);
+                    return deliveries;
+                }
             } catch (ClientInterruptedException interrupted) {
                 LOG.debug("idle listener thread interrupted", interrupted);
             }
         }
-        if (queue == null) {
-            return List.of();
-        }
+        return List.of();
+    }
+
+    private List<Delivery> take(AssignedQueue queue) {
         List<Delivery> deliveries = queue.deliver(calls.spec.maxBatchSize());
         member.inbox.offer(queue);
-        return deliveries;
+        return queue.id.topic().startsWith(Names.RETRY) ? retries.withoutWaiting(deliveries) : deliveries;
     }
 }

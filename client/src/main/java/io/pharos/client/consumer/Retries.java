@@ -1,8 +1,13 @@
 package io.pharos.client.consumer;
 
+import io.pharos.client.error.BrokerException;
+import io.pharos.client.error.PharosException;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,6 +21,7 @@ final class Retries {
     private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
     private static final int DEAD_LETTER_LEVEL = -1;
     private static final Duration SEND_BACK_BACKOFF = Duration.ofSeconds(5);
+    private static final Duration MIN_TIMER = Duration.ofSeconds(1);
 
     /**
      * The retry settings of a consumer.
@@ -44,9 +50,25 @@ final class Retries {
     void apply(List<Delivery> call, @Nullable Failure failure) {
         if (failure == null || failure.isSkipped()) {
             call.forEach(this::acknowledge);
+        } else if (failure.counts()) {
+            failed(call.get(0), failure);
         } else {
-            failed(call, failure);
+            callAgain(call);
         }
+    }
+
+    /** Sends the retries that must still wait back to the broker, and returns the others. */
+    List<Delivery> withoutWaiting(List<Delivery> deliveries) {
+        List<Delivery> due = new ArrayList<>(deliveries.size());
+        for (Delivery delivery : deliveries) {
+            Duration rest = RetryCopies.remainingDelay(delivery.message());
+            if (rest.isZero()) {
+                due.add(delivery);
+            } else {
+                sendTimedRetry(delivery, delivery.message().retries(), rest, rest);
+            }
+        }
+        return due;
     }
 
     void acknowledge(Delivery delivery) {
@@ -56,14 +78,12 @@ final class Retries {
         ended(delivery);
     }
 
-    /** A batch does not say which message failed, so its members get another call each, which is not a retry. */
-    private void failed(List<Delivery> call, Failure failure) {
-        if (call.size() == 1) {
-            failed(call.get(0), failure);
-            return;
-        }
+    /** Each message gets another call of its own, which is not a retry. */
+    private void callAgain(List<Delivery> call) {
         for (Delivery delivery : call) {
-            if (delivery.isCurrent()) {
+            if (delivery.isCurrent() && call.size() == 1) {
+                delivery.queue().retry(delivery.message());
+            } else if (delivery.isCurrent()) {
                 delivery.queue().redeliverAlone(delivery.message());
             }
             ended(delivery);
@@ -89,9 +109,9 @@ final class Retries {
         } else if (exhausted && policy.recordsCause()) {
             sendDeadLetter(delivery, failure.cause());
         } else if (!exhausted && backoff != null) {
-            sendTimedRetry(delivery, delay);
+            sendTimedRetry(delivery, delivery.message().retries() + 1, delay, delay);
         } else {
-            sendBack(delivery, exhausted);
+            sendBack(delivery, exhausted ? DEAD_LETTER_LEVEL : policy.delayLevel());
         }
     }
 
@@ -105,19 +125,57 @@ final class Retries {
                 response -> stored(delivery, true),
                 failure -> {
                     context.failed("dead letter with its cause", failure);
-                    sendBack(delivery, true);
+                    sendBack(delivery, DEAD_LETTER_LEVEL);
                 });
     }
 
-    /** A send-back knows only delay levels. It serves if the broker refuses the copy, for example because it has no timers. */
-    private void sendTimedRetry(Delivery delivery, Duration delay) {
+    /**
+     * A delay beyond the broker's limit is split into several timers. A send-back knows only delay levels. It serves if the
+     * broker refuses the copy for another reason, for example because it has no timers.
+     *
+     * @param retries the count of the copy
+     * @param timer the first part of the delay
+     */
+    private void sendTimedRetry(Delivery delivery, int retries, Duration delay, Duration timer) {
         PulledMessage message = delivery.message();
         String topic = context.client.namespace().wrap(message.topic());
-        Request copy = RetryCopies.timedRetry(context.settings.group(), topic, message, delay, policy.maxRetries());
+        Request copy =
+                RetryCopies.timedRetry(context.settings.group(), topic, message, timer, delay.minus(timer), retries);
         context.guard.when(context.call(delivery.queue().id, copy), response -> acknowledge(delivery), failure -> {
+            if (isTooLong(failure) && timer.compareTo(MIN_TIMER) > 0) {
+                sendTimedRetry(delivery, retries, delay, Duration.ofMillis(timer.toMillis() / 2));
+                return;
+            }
             context.failed("retry with its delay", failure);
-            sendBack(delivery, false);
+            if (FetchProblems.isLasting(failure)) {
+                sendBack(delivery, levelOf(delay));
+                return;
+            }
+            ended(delivery);
+            context.guard.after(SEND_BACK_BACKOFF, () -> {
+                if (delivery.isCurrent()) {
+                    delivery.queue().running++;
+                    sendTimedRetry(delivery, retries, delay, timer);
+                }
+            });
         });
+    }
+
+    /** The remarks of both brokers name the timer. */
+    private static boolean isTooLong(PharosException failure) {
+        return failure instanceof BrokerException refusal
+                && refusal.code() == ResponseCode.MESSAGE_ILLEGAL
+                && String.valueOf(refusal.getMessage()).contains("timer");
+    }
+
+    /** The first of the default levels that is as long as the delay, or else the last. */
+    private static int levelOf(Duration delay) {
+        int level = 1;
+        while (level < DelayLevels.DEFAULT.count()
+                && DelayLevels.DEFAULT.delay(level).compareTo(delay) < 0) {
+            level++;
+        }
+        return level;
     }
 
     private void stored(Delivery delivery, boolean dead) {
@@ -130,26 +188,21 @@ final class Retries {
         acknowledge(delivery);
     }
 
-    private Request sendBackRequest(PulledMessage message, boolean dead) {
+    private Request sendBackRequest(PulledMessage message, int level) {
         String group = context.settings.group();
         String topic = context.client.namespace().wrap(message.topic());
         if (!message.hasOwnPhysicalOffset()) {
-            return dead
+            return level == DEAD_LETTER_LEVEL
                     ? RetryCopies.deadLetter(group, topic, message, null)
-                    : RetryCopies.retry(group, topic, message, policy.delayLevel(), policy.maxRetries());
+                    : RetryCopies.retry(group, topic, message, level, policy.maxRetries());
         }
         return new SendBack(
-                message.physicalOffset(),
-                group,
-                dead ? DEAD_LETTER_LEVEL : policy.delayLevel(),
-                message.messageId(),
-                topic,
-                false,
-                policy.maxRetries());
+                message.physicalOffset(), group, level, message.messageId(), topic, false, policy.maxRetries());
     }
 
-    private void sendBack(Delivery delivery, boolean dead) {
-        Request request = sendBackRequest(delivery.message(), dead);
+    private void sendBack(Delivery delivery, int level) {
+        boolean dead = level == DEAD_LETTER_LEVEL;
+        Request request = sendBackRequest(delivery.message(), level);
         context.guard.when(context.call(delivery.queue().id, request), response -> stored(delivery, dead), failure -> {
             context.failed("send-back", failure);
             retryLocally(delivery, SEND_BACK_BACKOFF);

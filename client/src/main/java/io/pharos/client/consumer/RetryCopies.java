@@ -1,5 +1,6 @@
 package io.pharos.client.consumer;
 
+import io.pharos.client.internal.ClientProperties;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.message.MessageId;
@@ -8,6 +9,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ final class RetryCopies {
 
     /** They describe an earlier send or delivery, and would make the broker hold or redirect the copy. */
     private static final List<String> DROPPED_PROPERTIES = List.of(
+            ClientProperties.REMAINING_DELAY,
             MessageProperties.DELAY,
             MessageProperties.HALF,
             MessageProperties.POP_RECEIPT,
@@ -36,22 +39,42 @@ final class RetryCopies {
 
     static SendMessage deadLetter(String group, String topic, PulledMessage message, @Nullable Throwable cause) {
         Map<String, String> added = cause == null ? Map.of() : Map.of(ReceivedMessage.FAILURE_CAUSE, describe(cause));
-        return copy(group, topic, message, added, message.retries());
+        return copy(group, topic, message, added, message.retries() + 1, message.retries());
     }
 
     /** A delay level of 0 increases the delay with each retry. */
     static SendMessage retry(String group, String topic, PulledMessage message, int delayLevel, int maxRetries) {
         int level = delayLevel > 0 ? delayLevel : FIRST_DELAY_LEVEL + message.retries();
-        return copy(group, topic, message, Map.of(MessageProperties.DELAY, Integer.toString(level)), maxRetries);
+        return copy(
+                group,
+                topic,
+                message,
+                Map.of(MessageProperties.DELAY, Integer.toString(level)),
+                message.retries() + 1,
+                maxRetries);
     }
 
-    static SendMessage timedRetry(String group, String topic, PulledMessage message, Duration delay, int maxRetries) {
-        Map<String, String> timer = Map.of(MessageProperties.TIMER_DELAY_MILLIS, Long.toString(delay.toMillis()));
-        return copy(group, topic, message, timer, maxRetries);
+    /** {@code rest} is the delay that follows the timer, and {@code retries} is the count of the copy. */
+    static SendMessage timedRetry(
+            String group, String topic, PulledMessage message, Duration timer, Duration rest, int retries) {
+        Map<String, String> added = new HashMap<>();
+        added.put(MessageProperties.TIMER_DELAY_MILLIS, Long.toString(timer.toMillis()));
+        if (rest.toMillis() > 0) {
+            added.put(ClientProperties.REMAINING_DELAY, Long.toString(rest.toMillis()));
+        }
+        return copy(group, topic, message, added, retries, Integer.MAX_VALUE);
+    }
+
+    /** The {@code rest} of a {@link #timedRetry}; zero for any other message. */
+    static Duration remainingDelay(PulledMessage message) {
+        return message.property(ClientProperties.REMAINING_DELAY)
+                .filter(millis -> millis.matches("[0-9]{1,11}"))
+                .map(millis -> Duration.ofMillis(Long.parseLong(millis)))
+                .orElse(Duration.ZERO);
     }
 
     private static SendMessage copy(
-            String group, String topic, PulledMessage message, Map<String, String> added, int maxRetries) {
+            String group, String topic, PulledMessage message, Map<String, String> added, int retries, int maxRetries) {
         MessageRecord record = message.ownRecord();
         Map<String, String> properties = MessageProperties.parse(record.properties());
         DROPPED_PROPERTIES.forEach(properties::remove);
@@ -76,7 +99,7 @@ final class RetryCopies {
                 record.bornMillis(),
                 record.flag(),
                 MessageProperties.format(properties),
-                message.retries() + 1,
+                retries,
                 false,
                 maxRetries,
                 false,

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /** The requests of pop consumers. */
 public final class PopHandlers {
@@ -77,9 +78,25 @@ public final class PopHandlers {
         if (isBulk) {
             consumers.popped(request.group(), exchange.connection());
         }
+        if (BulkPop.sparesLastAttemptsOf(exchange.command().ext())) {
+            result = result.thenCompose(popped -> spareLastAttempts(request, popped));
+        }
         return result.thenApply(popped -> popped.deliveries().isEmpty()
                 ? nothing(PopCodes.POLLING_TIMEOUT, popped)
                 : delivered(request, isBulk, popped));
+    }
+
+    /** A consumer cannot do this itself, because another message may crash it first. If it fails, the attempt counts. */
+    private CompletableFuture<Popped> spareLastAttempts(PopMessage request, Popped popped) {
+        int lastRetry = Math.max(1, service.maxRetries(request.group()));
+        CompletableFuture<?>[] changes = popped.deliveries().stream()
+                .filter(delivery -> delivery.retries() >= lastRetry)
+                .map(delivery -> CompletableFuture.completedFuture(
+                                delivery.record().queueOffset())
+                        .thenCompose(offset -> service.changeInvisibleTime(
+                                delivery.queue(), offset, popped.popTime(), request.invisibleMillis(), true)))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(changes).handle((done, failure) -> popped);
     }
 
     private BooleanSupplier watchRights(Exchange exchange, String group, String topic) {
@@ -114,7 +131,13 @@ public final class PopHandlers {
                 popped.remaining(),
                 isBulk ? null : starts.toString(),
                 isBulk ? null : offsets.toString());
-        return found(popped, isBulk ? BulkPop.response(answer) : answer.toExt());
+        if (!isBulk) {
+            return found(popped, answer.toExt());
+        }
+        int maxRetries = service.maxRetries(request.group());
+        IntStream lastAttempts =
+                IntStream.range(0, all.size()).filter(i -> all.get(i).retries() >= maxRetries);
+        return found(popped, BulkPop.response(answer, lastAttempts));
     }
 
     private Reply peek(PeekMessage request) {

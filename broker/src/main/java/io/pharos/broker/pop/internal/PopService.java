@@ -292,6 +292,10 @@ public final class PopService implements MasterService {
                 });
     }
 
+    int maxRetries(String group) {
+        return context.rules().maxRetries(group);
+    }
+
     /** Refuses the renewal of a lease whose invisible time the consumer has changed. */
     void checkVisibleAt(GroupQueue key, long offset, long popTime, long expected) {
         checkMaster();

@@ -41,9 +41,17 @@ public record BothObservers(Observer first, Observer second) implements Observer
     public Processing processing(String group, ReceivedMessage message) {
         Processing outer = first.processing(group, message);
         Processing inner = second.processing(group, message);
-        return failure -> {
-            inner.ended(failure);
-            outer.ended(failure);
+        return new Processing() {
+            @Override
+            public void ended(@Nullable Throwable failure) {
+                inner.ended(failure);
+                outer.ended(failure);
+            }
+
+            @Override
+            public void inScope(Runnable action) {
+                outer.inScope(() -> inner.inScope(action));
+            }
         };
     }
 

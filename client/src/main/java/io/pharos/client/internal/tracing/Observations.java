@@ -86,7 +86,17 @@ public final class Observations implements Observer {
                     .highCardinalityKeyValue(MESSAGE_ID, message.messageId())
                     .start();
             Observation.Scope scope = observation.openScope();
-            return failure -> stop(observation, scope, failure);
+            return new Processing() {
+                @Override
+                public void ended(@Nullable Throwable failure) {
+                    stop(observation, scope, failure);
+                }
+
+                @Override
+                public void inScope(Runnable action) {
+                    observation.scoped(action);
+                }
+            };
         } catch (RuntimeException failure) {
             handlerFailed(failure);
             return unused -> {};

@@ -26,6 +26,11 @@ public interface Observer {
     @FunctionalInterface
     interface Processing {
         void ended(@Nullable Throwable failure);
+
+        /** Runs an action with this message's trace as the current one. */
+        default void inScope(Runnable action) {
+            action.run();
+        }
     }
 
     /** Runs on the sender's thread. Null if the send is not observed. */

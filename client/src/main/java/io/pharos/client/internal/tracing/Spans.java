@@ -137,10 +137,19 @@ public final class Spans implements Observer {
                         "messaging.destination.partition.id",
                         Integer.toString(message.queue().queueId()))
                 .startSpan();
-        Scope scope = parent.with(span).makeCurrent();
-        return failure -> {
-            scope.close();
-            end(span, failure);
+        Context current = parent.with(span);
+        Scope scope = current.makeCurrent();
+        return new Processing() {
+            @Override
+            public void ended(@Nullable Throwable failure) {
+                scope.close();
+                end(span, failure);
+            }
+
+            @Override
+            public void inScope(Runnable action) {
+                current.wrap(action).run();
+            }
         };
     }
 

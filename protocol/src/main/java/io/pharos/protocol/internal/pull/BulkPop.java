@@ -7,18 +7,34 @@ import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.message.MessageRecord;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A pop that may deliver more messages than Apache RocketMQ allows. A broker without this extension ignores the field, and
  * serves the ordinary pop.
  *
  * @param maxMessages replaces that of the ordinary pop
+ * @param sparesLastAttempts the broker does not count the delivery of a retry that would be the message's last
  */
-public record BulkPop(PopMessage pop, int maxMessages) implements Request {
+public record BulkPop(PopMessage pop, int maxMessages, boolean sparesLastAttempts) implements Request {
     public static final int MAX_MESSAGES = 1_000;
 
     private static final String MAX_FIELD = "pharosMaxMessages";
+    private static final String SPARE_FIELD = "pharosSpareLastAttempts";
     private static final String RESPONSE_FIELD = "pharosBulk";
+    private static final String LAST_ATTEMPTS_FIELD = "pharosLastAttempts";
+
+    public BulkPop(PopMessage pop, int maxMessages) {
+        this(pop, maxMessages, false);
+    }
+
+    /** Reads the header of a POP_MESSAGE request. */
+    public static boolean sparesLastAttemptsOf(ExtFields request) {
+        return "true".equals(request.get(SPARE_FIELD));
+    }
 
     /** The limit in the header of a POP_MESSAGE request; 0 for an ordinary pop. */
     public static int maxMessagesOf(ExtFields request) {
@@ -26,11 +42,29 @@ public record BulkPop(PopMessage pop, int maxMessages) implements Request {
         return max == null ? 0 : (int) Math.min(max, MAX_MESSAGES);
     }
 
-    /** The header of a response with messages. It needs no lists of offsets. */
-    public static ExtFields response(PopMessage.Answer answer) {
+    /**
+     * The header of a response with messages. It needs no lists of offsets.
+     *
+     * @param lastAttempts the positions of the messages that the group does not retry again
+     */
+    public static ExtFields response(PopMessage.Answer answer, IntStream lastAttempts) {
         ExtFields.Builder all = ExtFields.builder();
         answer.toExt().forEach(all::put);
+        String positions = lastAttempts.mapToObj(Integer::toString).collect(Collectors.joining(","));
+        if (!positions.isEmpty()) {
+            all.put(LAST_ATTEMPTS_FIELD, positions);
+        }
         return all.put(RESPONSE_FIELD, true).build();
+    }
+
+    /** Tests the position of a message in a {@link #response}. Pharos 1.1.0 reports no last attempts. */
+    public static IntPredicate lastAttempts(ExtFields response) {
+        String positions = response.get(LAST_ATTEMPTS_FIELD);
+        if (positions == null) {
+            return position -> false;
+        }
+        List<String> listed = List.of(positions.split(",", -1));
+        return position -> listed.contains(Integer.toString(position));
     }
 
     /**
@@ -63,6 +97,9 @@ public record BulkPop(PopMessage pop, int maxMessages) implements Request {
     public ExtFields toExt() {
         ExtFields.Builder all = ExtFields.builder();
         pop.toExt().forEach(all::put);
+        if (sparesLastAttempts) {
+            all.put(SPARE_FIELD, true);
+        }
         return all.put(MAX_FIELD, maxMessages).build();
     }
 }
