@@ -11,7 +11,7 @@ public final class PharosHeaders {
     /** The search keys, as a {@code List<String>}. A sender may also set one {@code String}. */
     public static final String KEYS = "pharos_keys";
 
-    /** For a sender: the key that selects the queue. */
+    /** The key that selects the queue, as a {@code String}. A forwarded message keeps it. */
     public static final String ORDERING_KEY = "pharos_orderingKey";
 
     /** For a sender: the key by which a deduplicated topic detects a repeat. */

@@ -18,7 +18,8 @@ import java.lang.annotation.Target;
  * {@link ReceivedMessage}, a {@code @Header} (see {@link PharosHeaders}) or all {@code @Headers}. In a batch listener, each
  * is a {@code List} of these. With an {@link Acknowledgment} parameter, returning does not acknowledge.
  *
- * <p>A return value is sent to the topics of {@code @SendTo}, or else as the reply to a request.
+ * <p>A return value is sent to the topics of {@code @SendTo}, or else as the reply to a request. The results of an
+ * {@link #ordered} listener keep their order.
  *
  * <p>Text attributes may contain {@code ${...}} placeholders and <code>#{...}</code> expressions. An empty one takes its
  * value from {@code pharos.listener.*}.
@@ -60,6 +61,12 @@ public @interface PharosListener {
     /** The number of threads that call the method. */
     String concurrency() default "";
 
+    /**
+     * How many calls of a method with an {@link Acknowledgment} may be unacknowledged. Further messages wait. By default, it
+     * is four times the {@link #concurrency}.
+     */
+    String maxUnacknowledged() default "";
+
     /** The number of retries before a message becomes a dead letter. */
     String maxRetries() default "";
 
@@ -75,7 +82,10 @@ public @interface PharosListener {
     /** The name of a {@link ListenerErrorHandler} bean. */
     String errorHandler() default "";
 
-    /** The time for a call and its acknowledgment, such as {@code "30s"}. A longer call is interrupted, and is retried. */
+    /**
+     * The time for a call and its acknowledgment, such as {@code "30s"}. A longer call is interrupted, and is retried. The wait
+     * for an {@code @Async} executor does not count.
+     */
     String timeout() default "";
 
     /** Where to start without a stored offset: {@code earliest}, {@code latest}, or a time such as {@code 2030-01-31T00:00:00Z}. */

@@ -9,6 +9,7 @@ import io.pharos.admin.TopicDescription;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.client.message.Message;
 import io.pharos.junit.PharosExtension;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
@@ -71,19 +72,7 @@ class DeclarationsTest extends StarterFixture {
         try (PharosAdmin admin = PharosAdmin.builder(servers.nameServer())
                 .requestTimeout(TIMEOUT)
                 .connect()) {
-            BrokerConfig second = BrokerConfig.reader()
-                    .flags(Map.of(
-                            "brokerName", "broker-b",
-                            "bindAddress", "127.0.0.1",
-                            "listenPort", Integer.toString(TestPorts.reserve()),
-                            "metricsPort", "-1",
-                            "namesrvAddr", servers.nameServer(),
-                            "storePathRootDir", directory.toString(),
-                            "mappedFileSizeCommitLog", "16777216",
-                            "mappedFileSizeConsumeQueue", "60000",
-                            "maxHashSlotNum", "1000",
-                            "maxIndexNum", "100000"))
-                    .build();
+            BrokerConfig second = secondBroker(servers, directory);
             try (Broker unused = Broker.start(second, Clock.system())) {
                 await().until(() -> servers.client().queues("SELF_TEST_TOPIC").size() == 2);
                 admin.topics().create(topic, 1);
@@ -106,6 +95,54 @@ class DeclarationsTest extends StarterFixture {
                                     .until(() -> admin.groups().list().contains("later"));
                         }
                     });
+        } finally {
+            servers.stop();
+        }
+    }
+
+    private static BrokerConfig secondBroker(PharosExtension servers, Path directory) throws Exception {
+        return BrokerConfig.reader()
+                .flags(Map.of(
+                        "brokerName", "broker-b",
+                        "bindAddress", "127.0.0.1",
+                        "listenPort", Integer.toString(TestPorts.reserve()),
+                        "metricsPort", "-1",
+                        "namesrvAddr", servers.nameServer(),
+                        "storePathRootDir", directory.toString(),
+                        "mappedFileSizeCommitLog", "16777216",
+                        "mappedFileSizeConsumeQueue", "60000",
+                        "maxHashSlotNum", "1000",
+                        "maxIndexNum", "100000"))
+                .build();
+    }
+
+    @Test
+    @SuppressWarnings("try") // The second broker only has to run.
+    void declarationMovesNoKeys(@TempDir Path directory) throws Exception {
+        PharosExtension servers = new PharosExtension().withTopic(topic, 2, Map.of());
+        try (Broker unused = Broker.start(secondBroker(servers, directory), Clock.system())) {
+            await().until(() -> servers.client().queues("SELF_TEST_TOPIC").size() == 2);
+            servers.client()
+                    .producer()
+                    .sendTimeout(TIMEOUT)
+                    .start()
+                    .send(Message.of(topic, "a").withOrderingKey("key"));
+
+            for (int queues : List.of(2, 8)) {
+                application
+                        .withPropertyValues("pharos.name-server=" + servers.nameServer())
+                        .withBean(
+                                DeclaredTopic.class,
+                                () -> DeclaredTopic.named(topic)
+                                        .withQueues(queues)
+                                        .withAttribute("dedup.window", "10m"))
+                        .run(context -> {
+                            TopicDescription found =
+                                    context.getBean(PharosAdmin.class).topics().describe(topic);
+                            assertThat(found.queues()).hasSize(2);
+                            assertThat(found.attributes()).containsEntry("dedup.window", "10m");
+                        });
+            }
         } finally {
             servers.stop();
         }

@@ -11,6 +11,7 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
+import io.pharos.client.message.Message;
 import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.junit.PharosExtension;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.messaging.handler.annotation.SendTo;
 
 class ObservabilityTest extends StarterFixture {
     static class Listeners {
@@ -120,6 +122,67 @@ class ObservabilityTest extends StarterFixture {
                                     process + "checkout",
                                     process + "checkout"));
                 });
+    }
+
+    static class Batches {
+        @PharosListener(topics = "${topic}", group = "${group}", batch = true)
+        @SendTo("${topic}-out")
+        List<String> on(List<String> texts) {
+            return texts;
+        }
+    }
+
+    /** Gives each send the trace of the message that its parent processes. */
+    private static final class ContinuedTraces implements ObservationHandler<Observation.Context> {
+        @Override
+        public void onStart(Observation.Context context) {
+            if (context instanceof SenderContext<?> sender
+                    && requireNonNull(context.getParentObservation()).getContextView()
+                            instanceof ReceiverContext<?> receiver) {
+                TraceIds.inject(sender, requireNonNull(TraceIds.extract(receiver)));
+            }
+        }
+
+        @Override
+        public boolean supportsContext(Observation.Context context) {
+            return true;
+        }
+    }
+
+    @Test
+    void eachResultOfABatchIsInTheTraceOfItsMessage() {
+        try (var producer = PHAROS.client().producer().sendTimeout(TIMEOUT).start()) {
+            List.of("a", "b", "c")
+                    .forEach(id -> producer.send(Message.of(topic, id).withProperty("traceparent", id)));
+        }
+        ObservationRegistry registry = ObservationRegistry.create();
+        registry.observationConfig().observationHandler(new ContinuedTraces());
+
+        application
+                .withBean(ObservationRegistry.class, () -> registry)
+                .withBean(Batches.class)
+                .withPropertyValues("pharos.observation-enabled=true")
+                .run(context -> assertThat(read(topic + "-out", 3))
+                        .allSatisfy(result ->
+                                assertThat(result.property("traceparent")).hasValue(result.text())));
+    }
+
+    static class DeadLetters {
+        @PharosListener(topics = "%DLQ%${group}", group = "${group}-dead")
+        void pull(String text) {}
+
+        @PharosListener(topics = "%DLQ%${group}", group = "${group}-dead-pop", pop = true)
+        void pop(String text) {}
+    }
+
+    @Test
+    void healthIsUpBeforeTheFirstDeadLetter() {
+        application
+                .withBean(DeadLetters.class)
+                .withPropertyValues("pharos.namespace=shop", "pharos.listener.missing-topics-fatal=true")
+                .run(context -> assertThat(
+                                context.getBean(HealthIndicator.class).health().getStatus())
+                        .isEqualTo(Status.UP));
     }
 
     @Test

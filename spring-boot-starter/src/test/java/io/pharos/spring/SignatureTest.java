@@ -1,5 +1,6 @@
 package io.pharos.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,17 +8,22 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.client.message.ReceivedMessage;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Positive;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.validation.ValidationAutoConfiguration;
+import org.springframework.core.convert.converter.Converter;
+import org.springframework.format.annotation.DateTimeFormat;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.messaging.handler.annotation.Payload;
@@ -66,6 +72,100 @@ class SignatureTest extends StarterFixture {
                     .satisfiesExactly(
                             cause -> assertThat(cause).contains("has no header [total]"),
                             cause -> assertThat(cause).contains("cannot read the header [total] as int"));
+        });
+    }
+
+    record Sku(String code, boolean converted) {}
+
+    static class SkuConverter implements Converter<String, Sku> {
+        @Override
+        public Sku convert(String code) {
+            return new Sku(code, true);
+        }
+    }
+
+    static class AsInSpring extends Recorder {
+        @PharosListener(topics = "${topic}", group = "${group}")
+        void on(
+                @Header(name = "currency", defaultValue = "${shop.currency}") String currency,
+                @Header(name = "limit", defaultValue = "#{6 * 7}") int limit,
+                @Header("${shop.header}") byte[] bytes,
+                @Header("day") LocalDate day,
+                @Header("due") @DateTimeFormat(pattern = "dd.MM.yyyy") LocalDate due,
+                @Header("sku") Sku sku,
+                Message<String> message) {
+            seen.addAll(List.of(currency, limit, new String(bytes, UTF_8), day, due, sku));
+        }
+
+        @PharosListener(topics = "${topic}", group = "${group}-absent")
+        void absent(
+                @Header(name = "gift", required = false) boolean gift,
+                @Header("note") @Nullable String note,
+                @Header(MessageHeaders.TIMESTAMP) long timestamp,
+                @Header(PharosHeaders.ORDERING_KEY) String key) {
+            seen.add(List.of(gift, String.valueOf(note), timestamp > 0, key));
+        }
+    }
+
+    @Test
+    void headersHaveSpringsPlaceholdersAndConversions() {
+        LocalDate day = LocalDate.of(2030, 3, 4);
+        application
+                .withBean(AsInSpring.class)
+                .withBean(SkuConverter.class)
+                .withPropertyValues("shop.currency=CHF", "shop.header=raw")
+                .run(context -> {
+                    context.getBean(PharosTemplate.class)
+                            .send(
+                                    topic,
+                                    MessageBuilder.withPayload("x")
+                                            .setHeader("raw", "1,2 für".getBytes(UTF_8))
+                                            .setHeader("day", day)
+                                            .setHeader("due", "04.03.2030")
+                                            .setHeader("sku", "lamp")
+                                            .setHeader(PharosHeaders.ORDERING_KEY, "customer")
+                                            .build());
+
+                    await().untilAsserted(() -> assertThat(context.getBean(AsInSpring.class).seen)
+                            .containsExactlyInAnyOrder(
+                                    "CHF",
+                                    42,
+                                    "1,2 für",
+                                    day,
+                                    day,
+                                    new Sku("lamp", true),
+                                    List.of(false, "null", true, "customer")));
+                });
+    }
+
+    static class OrderedResults {
+        @PharosListener(topics = "${topic}", group = "${group}", ordered = true)
+        @SendTo("${topic}-single")
+        String single(String text) {
+            return text;
+        }
+
+        @PharosListener(topics = "${topic}", group = "${group}-batch", ordered = true, batch = true, maxBatchSize = "3")
+        @SendTo("${topic}-batch")
+        List<String> batch(List<String> texts) {
+            return texts;
+        }
+    }
+
+    @Test
+    void resultsOfAnOrderedListenerStayInOrder() {
+        String[] texts = IntStream.range(0, 12).mapToObj(Integer::toString).toArray(String[]::new);
+        send(texts);
+        PHAROS.withTopic(topic + "-single", 4, Map.of()).withTopic(topic + "-batch", 4, Map.of());
+        application.withBean(OrderedResults.class).run(context -> {
+            for (String suffix : List.of("-single", "-batch")) {
+                List<ReceivedMessage> results = read(topic + suffix, texts.length);
+                assertThat(results).map(ReceivedMessage::text).containsExactly(texts);
+                assertThat(results)
+                        .map(ReceivedMessage::queue)
+                        .containsOnly(results.get(0).queue());
+            }
+            assertThat(read(topic + "-single", 1).get(0).orderingKey()).hasValue("key");
         });
     }
 
@@ -144,6 +244,7 @@ class SignatureTest extends StarterFixture {
                             .setHeader("total", 7)
                             .setHeader(PharosHeaders.TAG, "paid")
                             .setHeader(PharosHeaders.KEYS, "k")
+                            .setHeader(PharosHeaders.ORDERING_KEY, "customer")
                             .setHeader(PharosHeaders.IDEMPOTENCY_KEY, "once")
                             .build());
 
@@ -152,6 +253,7 @@ class SignatureTest extends StarterFixture {
                 assertThat(forwarded.text()).isEqualTo(order(2));
                 assertThat(forwarded.properties()).isEqualTo(Map.of("total", "7"));
                 assertThat(forwarded.tag()).hasValue("paid");
+                assertThat(forwarded.orderingKey()).hasValue("customer");
                 assertThat(forwarded.keys()).containsExactly("k");
                 assertThat(forwarded.idempotencyKey()).isEmpty();
             });

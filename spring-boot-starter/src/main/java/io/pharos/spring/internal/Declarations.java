@@ -156,6 +156,20 @@ public final class Declarations implements SmartInitializingSingleton, Disposabl
     private void create(DeclaredTopic topic) {
         Topics topics = connections.admin(topic.connection()).topics();
         String name = wireName(topic.connection(), topic.name());
+        TopicDescription existing;
+        try {
+            existing = topics.describe(name);
+        } catch (AdminFailure failure) {
+            if (failure.reason() != AdminFailure.Reason.NOT_FOUND) {
+                throw failure;
+            }
+            existing = null;
+        }
+        if (existing != null && hasHadMessages(existing)) {
+            complete(topics, existing, topic);
+            return;
+        }
+        // This also completes a creation that was interrupted.
         try {
             topics.create(name, topic.queues(), topic.attributes());
         } catch (AdminFailure refused) {
@@ -166,9 +180,21 @@ public final class Declarations implements SmartInitializingSingleton, Disposabl
         }
     }
 
+    /** Further queues or broker groups would move the ordering keys of such a topic. */
+    private static boolean hasHadMessages(TopicDescription topic) {
+        return topic.queues().stream().anyMatch(queue -> queue.maxOffset() > 0);
+    }
+
     /** Operators may have changed the topic since it was created, so nothing is lowered or overwritten. */
     private static void complete(Topics topics, TopicDescription existing, DeclaredTopic topic) {
-        if (existing.queues().stream().allMatch(queue -> queue.queueId() < topic.queues() - 1)) {
+        boolean lacksQueues = existing.queues().stream().allMatch(queue -> queue.queueId() < topic.queues() - 1);
+        if (lacksQueues && hasHadMessages(existing)) {
+            LOG.warn(
+                    "topic has fewer queues than declared, and more would move its ordering keys; to add them, run"
+                            + " 'pharos topic update {} --queues {}'",
+                    existing.name(),
+                    topic.queues());
+        } else if (lacksQueues) {
             topics.addQueues(existing.name(), topic.queues());
         }
         Map<String, String> missing = new TreeMap<>(topic.attributes());

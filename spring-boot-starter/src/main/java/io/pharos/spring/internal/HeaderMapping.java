@@ -1,11 +1,17 @@
 package io.pharos.spring.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.message.MessageProperties;
 import io.pharos.spring.MessageConversionException;
 import io.pharos.spring.PharosHeaders;
+import java.net.URI;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +29,7 @@ public final class HeaderMapping {
     private static final Map<String, Function<ReceivedMessage, Optional<?>>> RECEIVED = Map.of(
             PharosHeaders.TAG, ReceivedMessage::tag,
             PharosHeaders.KEYS, message -> Optional.of(message.keys()),
+            PharosHeaders.ORDERING_KEY, ReceivedMessage::orderingKey,
             PharosHeaders.RECEIVED_TOPIC, message -> Optional.of(message.topic()),
             PharosHeaders.RECEIVED_MESSAGE_ID, message -> Optional.of(message.messageId()),
             PharosHeaders.RECEIVED_IDEMPOTENCY_KEY, ReceivedMessage::idempotencyKey,
@@ -32,8 +39,7 @@ public final class HeaderMapping {
             PharosHeaders.RECEIVED_BORN_TIME, message -> Optional.of(message.bornTime()));
 
     /** As properties, a forwarding listener would act on them. */
-    private static final Set<String> SENDER_ONLY =
-            Set.of(PharosHeaders.ORDERING_KEY, PharosHeaders.IDEMPOTENCY_KEY, PharosHeaders.DELAY);
+    private static final Set<String> SENDER_ONLY = Set.of(PharosHeaders.IDEMPOTENCY_KEY, PharosHeaders.DELAY);
 
     private static final Set<String> NOT_SENT = Set.of(
             MessageHeaders.ID,
@@ -47,6 +53,10 @@ public final class HeaderMapping {
     /** Reads one header. */
     public static Function<ReceivedMessage, Optional<?>> reader(String name) {
         Assert.isTrue(!SENDER_ONLY.contains(name), "only senders have the header [" + name + "]; see PharosHeaders");
+        if (name.equals(MessageHeaders.ID) || name.equals(MessageHeaders.TIMESTAMP)) {
+            // Spring gives every message these two.
+            return message -> Optional.ofNullable(of(message).get(name));
+        }
         return RECEIVED.getOrDefault(name, message -> message.property(name));
     }
 
@@ -95,15 +105,30 @@ public final class HeaderMapping {
         if (value instanceof Enum<?> constant) {
             return constant.name();
         }
+        if (value instanceof byte[] bytes) {
+            return utf8(name, bytes);
+        }
         if (value instanceof CharSequence
+                || value instanceof Character
                 || value instanceof Number
                 || value instanceof Boolean
                 || value instanceof UUID
-                || value instanceof Instant
+                || value instanceof TemporalAccessor
+                || value instanceof TemporalAmount
+                || value instanceof URI
                 || value instanceof MimeType) {
             return value.toString();
         }
-        throw unwritable(name, value, "text, a number, a boolean, an enum, a UUID or an Instant");
+        throw unwritable(name, value, "text, a number, a boolean, an enum, a UUID, a URI or a java.time value");
+    }
+
+    /** A property is text, in which the wire format reserves three characters. */
+    private static String utf8(String name, byte[] bytes) {
+        String text = new String(bytes, UTF_8);
+        if (!Arrays.equals(text.getBytes(UTF_8), bytes) || text.chars().anyMatch(c -> c <= MessageProperties.END)) {
+            throw unwritable(name, bytes, "the bytes of UTF-8 text, or encode binary data as Base64");
+        }
+        return text;
     }
 
     private static MessageConversionException unwritable(String name, Object value, String allowed) {

@@ -17,12 +17,15 @@ final class ListenerMethod {
     private final Method invocable;
     private final ListenerParameters parameters;
     private final @Nullable ListenerResults results;
+    private final boolean isAsync;
 
     ListenerMethod(
             SingletonSupplier<Object> bean,
             Method invocable,
             ListenerParameters parameters,
-            @Nullable ListenerResults results) {
+            @Nullable ListenerResults results,
+            boolean isAsync) {
+        this.isAsync = isAsync;
         this.bean = bean;
         this.invocable = invocable;
         this.parameters = parameters;
@@ -39,9 +42,13 @@ final class ListenerMethod {
         TransactionalAcknowledgment manual =
                 acknowledgment == null ? null : new TransactionalAcknowledgment(acknowledgment);
         try {
-            Object result = invocable.invoke(bean.obtain(), parameters.resolve(messages, manual));
+            @Nullable Object[] arguments = parameters.resolve(messages, manual);
+            if (manual != null && isAsync) {
+                manual.queued();
+            }
+            Object result = invocable.invoke(bean.obtain(), arguments);
             if (result != null && results != null) {
-                results.send(result, messages.get(0));
+                results.send(result, messages);
             }
         } catch (InvocationTargetException failure) {
             ReflectionUtils.rethrowException(failure.getTargetException());

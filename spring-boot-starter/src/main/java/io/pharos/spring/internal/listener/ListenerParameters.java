@@ -34,6 +34,7 @@ final class ListenerParameters {
     private static final int MAX_TYPE_DEPTH = 8;
 
     private final boolean batch;
+    private final HeaderConversion headers;
 
     /** One for each parameter; empty for the acknowledgment. */
     private final List<Optional<Reader>> readers = new ArrayList<>();
@@ -52,8 +53,10 @@ final class ListenerParameters {
             Method method,
             boolean batch,
             PharosMessageConverter converter,
+            HeaderConversion headers,
             ListableBeanFactory beans) {
         this.batch = batch;
+        this.headers = headers;
         // An interface may carry the annotations.
         for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
             parameter.initParameterNameDiscovery(new DefaultParameterNameDiscoverer());
@@ -123,7 +126,7 @@ final class ListenerParameters {
             ListableBeanFactory beans) {
         Header header = parameter.getParameterAnnotation(Header.class);
         if (header != null) {
-            return HeaderReader.of(header, parameter, type);
+            return HeaderReader.of(header, parameter, type, headers);
         }
         if (parameter.hasParameterAnnotation(Headers.class) || type.toClass() == MessageHeaders.class) {
             Assert.isTrue(

@@ -3,8 +3,10 @@ package io.pharos.spring.internal.listener;
 import io.pharos.base.Clock;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.Futures;
+import io.pharos.client.internal.tracing.ObservedMessages;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.spring.PharosTemplate;
 import io.pharos.spring.internal.Envelopes;
@@ -15,11 +17,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +36,7 @@ import org.springframework.util.Assert;
 /** Sends the return value of a listener method: to the topics of {@code @SendTo}, or as the reply to a request. Thread-safe. */
 final class ListenerResults {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerResults.class);
+    private static final String TRACE_PROPERTY = "traceparent";
     private static final Set<String> ASYNCHRONOUS = Set.of(
             Future.class.getName(),
             CompletionStage.class.getName(),
@@ -41,10 +46,13 @@ final class ListenerResults {
     private final String group;
     private final List<String> topics;
     private final boolean batch;
+    private final boolean ordered;
     private final PharosTemplate template;
     private final LogLimiter warnings = new LogLimiter(Clock.system(), "unsent replies", Duration.ofSeconds(10), 5);
 
-    private ListenerResults(String group, List<String> topics, boolean batch, PharosTemplate template) {
+    private ListenerResults(
+            String group, List<String> topics, boolean batch, boolean ordered, PharosTemplate template) {
+        this.ordered = ordered;
         this.group = group;
         this.topics = topics;
         this.batch = batch;
@@ -94,7 +102,7 @@ final class ListenerResults {
                             || org.springframework.messaging.Message.class.isAssignableFrom(one.toClass()),
                     one + " cannot be sent; return the payload or a Message");
         }
-        return new ListenerResults(settings.id, topics, parameters.isBatch(), template.get());
+        return new ListenerResults(settings.id, topics, parameters.isBatch(), settings.isOrdered(), template.get());
     }
 
     private static boolean isAsynchronous(Class<?> type) {
@@ -104,23 +112,65 @@ final class ListenerResults {
     }
 
     /** Waits for the broker, so that a failed send has the received message retried. */
-    void send(Object result, ReceivedMessage received) {
-        List<Message> messages = new ArrayList<>();
-        for (Object value : batch && result instanceof Collection<?> values ? values : List.of(result)) {
-            Object present = value instanceof Optional<?> optional ? optional.orElse(null) : value;
-            if (present instanceof Message message) {
-                messages.add(message);
-            } else if (present != null && topics.isEmpty()) {
-                reply(present, received);
-            } else if (present != null) {
-                topics.forEach(topic -> messages.add(template.message(topic, present)));
+    void send(Object result, List<ReceivedMessage> call) {
+        List<?> values = batch && result instanceof Collection<?> all ? new ArrayList<>(all) : List.of(result);
+        // All are converted first, so that one that cannot be converted leaves nothing half sent.
+        List<List<Message>> messages =
+                values.stream().map(value -> messagesOf(value, call.get(0))).toList();
+        if (call.size() == 1 && messages.size() == 1 && messages.get(0).size() == 1) {
+            template.send(messages.get(0).get(0));
+            return;
+        }
+        List<CompletableFuture<?>> sends = new ArrayList<>();
+        for (int i = 0; i < messages.size(); i++) {
+            for (Message message : messages.get(i)) {
+                int source = values.size() == call.size() ? i : sourceOf(message, call);
+                ObservedMessages.inTraceOf(call, source, () -> sends.add(template.sendAsync(message)));
             }
         }
-        if (messages.size() == 1) {
-            template.send(messages.get(0));
-        } else {
-            Futures.join(Futures.all(messages.stream().map(template::sendAsync).toList()));
+        Futures.join(Futures.all(sends));
+    }
+
+    /** A result that has copied the headers of a received message names its trace. Any other joins the last one. */
+    private static int sourceOf(Message result, List<ReceivedMessage> call) {
+        Optional<String> trace = Optional.ofNullable(result.properties().get(TRACE_PROPERTY));
+        return IntStream.range(0, trace.isPresent() ? call.size() : 0)
+                .filter(i -> call.get(i).property(TRACE_PROPERTY).equals(trace))
+                .findFirst()
+                .orElse(call.size() - 1);
+    }
+
+    /** Sends a reply at once. */
+    private List<Message> messagesOf(@Nullable Object value, ReceivedMessage received) {
+        Object present = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+        if (present instanceof Message message) {
+            return List.of(keepingOrder(message, received));
         }
+        if (present != null && topics.isEmpty()) {
+            reply(present, received);
+        }
+        return present == null
+                ? List.of()
+                : topics.stream()
+                        .map(topic -> keepingOrder(template.message(topic, present), received))
+                        .toList();
+    }
+
+    /**
+     * The results of an ordered listener stay in order. A batch has many keys, and Apache RocketMQ's clients may send none,
+     * so the queue then serves as the key.
+     */
+    private Message keepingOrder(Message result, ReceivedMessage received) {
+        if (!ordered
+                || result.orderingKey().isPresent()
+                || result.liteTopic().isPresent()
+                || result.priority().isPresent()) {
+            return result;
+        }
+        MessageQueue queue = received.queue();
+        return result.withOrderingKey(received.orderingKey()
+                .filter(key -> !batch && !key.isEmpty())
+                .orElseGet(() -> queue.topic() + "/" + queue.brokerName() + "/" + queue.queueId()));
     }
 
     /** A retry would only repeat the work: it cannot convert the value, or reach a requester that is gone or absent. */

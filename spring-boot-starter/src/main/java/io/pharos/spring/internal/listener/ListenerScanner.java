@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -46,6 +47,8 @@ public final class ListenerScanner {
     private final PharosMessageConverter converter;
     private final Declarations declarations;
 
+    private final HeaderConversion headers;
+
     /** The beans whose listeners have containers. */
     private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
@@ -60,6 +63,7 @@ public final class ListenerScanner {
         this.connections = connections;
         this.converter = converter;
         this.declarations = declarations;
+        headers = new HeaderConversion(this::evaluate, beans);
     }
 
     List<ListenerContainer> scan() {
@@ -124,12 +128,15 @@ public final class ListenerScanner {
             if (!settings.errorHandler.isEmpty()) {
                 builder.errorHandler(errorHandler(settings.errorHandler));
             }
-            ListenerParameters parameters = new ListenerParameters(type, method, annotation.batch(), converter, beans);
+            ListenerParameters parameters =
+                    new ListenerParameters(type, method, annotation.batch(), converter, headers, beans);
+            Assert.isTrue(
+                    parameters.isManual()
+                            || resolve(annotation.maxUnacknowledged()).isEmpty(),
+                    "maxUnacknowledged needs an Acknowledgment parameter; limit this listener by its concurrency");
             ListenerResults results = ListenerResults.of(
                     type, method, parameters, settings, this::resolve, () -> connections.template(settings.connection));
-            if (parameters.isManual()) {
-                AsyncFailures.report(bean, method);
-            }
+            boolean isAsync = parameters.isManual() && AsyncCalls.intercept(bean, method);
             return new ListenerContainer(
                     name,
                     settings,
@@ -137,7 +144,8 @@ public final class ListenerScanner {
                             SingletonSupplier.of(() -> beans.getBean(beanName)),
                             AopUtils.selectInvocableMethod(method, bean.getClass()),
                             parameters,
-                            results),
+                            results,
+                            isAsync),
                     builder,
                     () -> prepare(settings));
         } catch (IllegalArgumentException
@@ -167,14 +175,17 @@ public final class ListenerScanner {
                 beans.getBean(beanName, ListenerErrorHandler.class).handle(message, failure);
     }
 
-    /** Resolves placeholders and expressions. The elements of an array or a collection are joined with commas. */
-    private String resolve(String text) {
+    /** Resolves placeholders and expressions. */
+    private @Nullable Object evaluate(String text) {
         String resolved = beans.resolveEmbeddedValue(text);
         BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
-        Object value =
-                expressions == null ? resolved : expressions.evaluate(resolved, new BeanExpressionContext(beans, null));
+        return expressions == null ? resolved : expressions.evaluate(resolved, new BeanExpressionContext(beans, null));
+    }
+
+    /** As {@link #evaluate}, as text. The elements of an array or a collection are joined with commas. */
+    private String resolve(String text) {
         return Objects.requireNonNullElse(
-                        DefaultConversionService.getSharedInstance().convert(value, String.class), "")
+                        DefaultConversionService.getSharedInstance().convert(evaluate(text), String.class), "")
                 .strip();
     }
 }

@@ -8,6 +8,7 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.TagExpressions;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.route.Names;
 import io.pharos.spring.PharosListener;
 import io.pharos.spring.internal.PharosProperties;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class ListenerSettings {
     private static final Duration MAX_POP_DELAY = Duration.ofHours(2);
     private static final int MAX_PULL_BATCH = 10_000;
     private static final int MAX_THREADS = 1000;
+    private static final int MAX_UNACKNOWLEDGED = 100_000;
 
     final String connection;
 
@@ -54,6 +56,9 @@ final class ListenerSettings {
     private final String group;
     private final int concurrency;
     private final int maxRetries;
+
+    /** 0 for the client's default. */
+    private final int maxUnacknowledged;
 
     /** 1 unless it is a batch listener. */
     private final int messagesPerCall;
@@ -82,6 +87,8 @@ final class ListenerSettings {
                 number("concurrency", resolver.apply(annotation.concurrency()), defaults.concurrency(), 1, MAX_THREADS);
         maxRetries = number(
                 "maxRetries", resolver.apply(annotation.maxRetries()), defaults.maxRetries(), 0, Integer.MAX_VALUE);
+        String open = resolver.apply(annotation.maxUnacknowledged());
+        maxUnacknowledged = open.isEmpty() ? 0 : number("maxUnacknowledged", open, 0, 1, MAX_UNACKNOWLEDGED);
         autoStartup = flag("autoStartup", resolver.apply(annotation.autoStartup()), defaults.autoStartup());
         String size = resolver.apply(annotation.maxBatchSize());
         int limit = annotation.pop() ? PopMessage.MAX_MESSAGES : MAX_PULL_BATCH;
@@ -119,6 +126,10 @@ final class ListenerSettings {
                     Throwable.class.isAssignableFrom(type),
                     "pharos.listener.dead-letter-on has " + type.getName() + "; list only exceptions");
         }
+    }
+
+    boolean isOrdered() {
+        return annotation.ordered();
     }
 
     /** Whether it receives only some messages of its topics. */
@@ -202,7 +213,8 @@ final class ListenerSettings {
         if (start != null) {
             builder.startFrom(start);
         }
-        if (!defaults.missingTopicsFatal()) {
+        // A dead-letter topic does not exist before its first dead letter.
+        if (!defaults.missingTopicsFatal() || topics.stream().allMatch(topic -> topic.startsWith(Names.DEAD_LETTERS))) {
             builder.allowMissingTopics();
         }
         if (annotation.broadcast()) {
@@ -236,6 +248,9 @@ final class ListenerSettings {
 
     /** Starts the kind of consumer that the attributes and the method ask for. */
     PushConsumer listen(ConsumerBuilder builder, ListenerMethod method) {
+        if (maxUnacknowledged > 0) {
+            builder.maxUnacknowledged(maxUnacknowledged);
+        }
         if (method.isManual()) {
             return annotation.ordered()
                     ? builder.listenManuallyInOrder(messagesPerCall, method::call)
