@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class RequestLatencies implements Collector {
     private static final String NAME = "rocketmq_rpc_latency_milliseconds";
     private static final String HELP = "Milliseconds from reading a request to its response.";
-    private static final int DENSE_CODES = 3_072;
+    private static final int DENSE_CODES = 5_120;
 
     /** The codes that Pharos adds, see {@code docs/reference/protocol-extensions.md}. */
     private static final int FIRST_EXTENSION = 31_000;

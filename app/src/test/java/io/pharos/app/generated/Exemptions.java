@@ -12,6 +12,7 @@ final class Exemptions {
     static final Map<String, String> REQUESTS_THAT_NEED_NO_STEP = Map.ofEntries(
             entry("Servers send them to each other, and steps see the result.", """
                     OPEN_REPLICATION FETCH_LOG FETCH_SNAPSHOT FETCH_RECORD RELAY_REQUEST REPLICA_PROOF GET_REGION
+                    GET_GROUP_MEMBERS
                     QUERY_DATA_VERSION BROKER_HEARTBEAT GET_BROKER_MEMBER_GROUP GET_DECISIONS GET_GRPC_ENDPOINT
                     EXCHANGE_GROUP_START
                     """),
@@ -33,6 +34,7 @@ final class Exemptions {
             entry("Other forms of requests that have a step", """
                     SEND_MESSAGE NOTIFICATION UPDATE_AND_CREATE_TOPIC_LIST
                     UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST REGISTER_TOPIC_IN_NAMESRV
+                    DELETE_TOPIC_IN_BROKER_LIST DELETE_SUBSCRIPTION_GROUP_LIST
                     """),
             entry("Further views of topics and messages", """
                     GET_EARLIEST_MSG_STORETIME VIEW_MESSAGE_BY_ID QUERY_CONSUME_QUEUE GET_TOPIC_CONFIG
@@ -50,7 +52,7 @@ final class Exemptions {
                     """),
             entry("Members, rebalances and queue locks", """
                     GET_CONSUMER_LIST_BY_GROUP NOTIFY_CONSUMER_IDS_CHANGED LOCK_BATCH_MQ UNLOCK_BATCH_MQ
-                    GET_CONSUMER_CONNECTION_LIST GET_ALL_PRODUCER_INFO QUERY_ASSIGNMENT
+                    GET_CONSUMER_CONNECTION_LIST GET_ALL_PRODUCER_INFO QUERY_ASSIGNMENT GET_STALLS
                     SET_MESSAGE_REQUEST_MODE GET_ALL_MESSAGE_REQUEST_MODE
                     """),
             entry("Filters", "CHECK_CLIENT_CONFIG"),

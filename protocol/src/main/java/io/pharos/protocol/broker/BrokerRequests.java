@@ -23,10 +23,13 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.group.DeleteGroups;
+import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.ExchangeGroupStart;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
@@ -37,6 +40,7 @@ import io.pharos.protocol.internal.lite.ResetLiteOffset;
 import io.pharos.protocol.internal.migration.GetMigrationStatus;
 import io.pharos.protocol.internal.migration.TakeOverGroup;
 import io.pharos.protocol.internal.mirror.DeleteSavedTail;
+import io.pharos.protocol.internal.mirror.GetGroupMembers;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.GetRegion;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
@@ -138,6 +142,8 @@ public final class BrokerRequests {
             UpdateColdDataLimits.SPEC,
             RemoveColdDataLimit.SPEC,
             GetColdDataInfo.SPEC,
+            DeleteTopics.SPEC,
+            DeleteGroups.SPEC,
             GetAllDelayOffset.SPEC,
             OpenReplication.SPEC,
             FetchLog.SPEC,
@@ -189,6 +195,7 @@ public final class BrokerRequests {
             SkipMessage.SPEC,
             DropDeadLetters.SPEC,
             ForgetTopic.SPEC,
+            GetStalls.SPEC,
             UserRequest.CREATE,
             UserRequest.UPDATE,
             UserRequest.DELETE,
@@ -210,6 +217,7 @@ public final class BrokerRequests {
             GetMirrorStatus.SPEC,
             SwitchRegion.SPEC,
             RemoveStandby.SPEC,
+            GetGroupMembers.SPEC,
             ReadSavedTail.SPEC,
             DeleteSavedTail.SPEC);
 

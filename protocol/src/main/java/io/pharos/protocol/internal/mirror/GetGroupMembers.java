@@ -1,0 +1,19 @@
+package io.pharos.protocol.internal.mirror;
+
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+
+/**
+ * GET_GROUP_MEMBERS (31207): after a switch of regions, the new master asks the former one for the members of all consumer
+ * groups. Responses: 0 with one line for each member, which is a heartbeat in JSON with one group; 14 from a broker without
+ * {@code mirrorRegion}; 16 if the caller could not follow it as a standby.
+ */
+public record GetGroupMembers() implements Request {
+    public static final RequestSpec<GetGroupMembers> SPEC =
+            new RequestSpec<>(31_207, "GET_GROUP_MEMBERS", command -> new GetGroupMembers());
+
+    @Override
+    public RequestSpec<GetGroupMembers> spec() {
+        return SPEC;
+    }
+}
