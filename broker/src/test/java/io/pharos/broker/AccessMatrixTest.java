@@ -53,6 +53,8 @@ import io.pharos.protocol.internal.access.GetAcl;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.protocol.internal.group.DeleteGroups;
+import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
@@ -349,6 +351,8 @@ class AccessMatrixTest {
                 new CreateTopics(List.of(config)),
                 new CreateGroup(GroupConfig.of(group)),
                 new CreateGroups(List.of(GroupConfig.of(group))),
+                new DeleteTopics(List.of(topic)),
+                new DeleteGroups(List.of(group), true),
                 new LockQueues(false, group, "client", queues, false),
                 new LockQueues(true, group, "client", queues, false),
                 new CheckClientConfig("client", group, null, Subscription.toTags(topic, "*", 0)),

@@ -23,6 +23,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Audit;
@@ -68,7 +69,15 @@ public final class GroupHandlers {
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, CreateGroup.SPEC, answering((request, exchange) -> put(List.of(request.group()), exchange)))
                 .on(admin, CreateGroups.SPEC, answering((request, exchange) -> put(request.groups(), exchange)))
-                .on(admin, DeleteGroup.SPEC, answering(this::delete))
+                .on(
+                        admin,
+                        DeleteGroup.SPEC,
+                        answering((request, exchange) ->
+                                delete(List.of(request.groupName()), request.cleanOffset(), exchange)))
+                .on(
+                        admin,
+                        DeleteGroups.SPEC,
+                        answering((request, exchange) -> delete(request.groups(), request.cleanOffset(), exchange)))
                 .on(admin, GetAllGroupConfig.SPEC, answering((request, on) -> all(request)))
                 .on(admin, GetGroupConfig.SPEC, answering(this::one))
                 .on(admin, GroupForbidden.SPEC, answering(this::forbidden))
@@ -92,24 +101,30 @@ public final class GroupHandlers {
     }
 
     /** Offsets and pending retries stay unless {@code cleanOffset} is set, as in Apache RocketMQ. */
-    private Reply delete(DeleteGroup request, Exchange exchange) {
-        String group = request.groupName();
-        if (groups.isSystem(group)) {
-            throw new RequestFailed(
-                    ResponseCode.INVALID_PARAMETER,
-                    "group [" + Quoted.bounded(group) + "] is a system group and cannot be deleted");
+    private Reply delete(List<String> names, boolean cleanOffset, Exchange exchange) {
+        for (String group : names) {
+            if (groups.isSystem(group)) {
+                throw new RequestFailed(
+                        ResponseCode.INVALID_PARAMETER,
+                        "group [" + Quoted.bounded(group) + "] is a system group and cannot be deleted");
+            }
         }
-        GroupConfig before = request.cleanOffset() ? deletions.group(group) : deletions.groupKeepingOffsets(group);
-        if (before != null) {
-            Audit.changed("group deleted", group, Who.of(exchange), Differences.of(before, null), "nothing");
+        int online = 0;
+        for (String group : names) {
+            GroupConfig before = cleanOffset ? deletions.group(group) : deletions.groupKeepingOffsets(group);
+            if (before != null) {
+                Audit.changed("group deleted", group, Who.of(exchange), Differences.of(before, null), "nothing");
+            }
+            ConsumerGroup members = clients.group(group);
+            online += members == null || !groups.mayCreate(group)
+                    ? 0
+                    : members.clientIds().size();
         }
-        ConsumerGroup online = clients.group(group);
-        return online == null || !groups.mayCreate(group)
+        return online == 0
                 ? Reply.OK
                 : new Reply(
                         ResponseCode.SUCCESS,
-                        online.clientIds().size()
-                                + " consumers of the group are online and will create it again; stop them"
+                        online + " consumers of the group are online and will create it again; stop them"
                                 + " first, or set autoCreateSubscriptionGroup=false",
                         ExtFields.EMPTY,
                         Command.NO_BODY);

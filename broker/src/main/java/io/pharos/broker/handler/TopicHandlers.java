@@ -15,6 +15,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.protocol.route.TopicConfigCodec;
@@ -71,7 +72,8 @@ public final class TopicHandlers {
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, CreateTopic.SPEC, (request, exchange) -> put(List.of(request.topic()), exchange))
                 .on(admin, CreateTopics.SPEC, (request, exchange) -> put(request.topics(), exchange))
-                .on(admin, DeleteTopicInBroker.SPEC, this::delete)
+                .on(admin, DeleteTopicInBroker.SPEC, (request, exchange) -> delete(List.of(request.topic()), exchange))
+                .on(admin, DeleteTopics.SPEC, (request, exchange) -> delete(request.topics(), exchange))
                 .on(admin, GetAllTopicConfig.SPEC, answering((request, on) -> all(request)))
                 .on(admin, GetTopicConfig.SPEC, answering((request, on) -> one(request)))
                 .on(admin, GetSystemTopics.SPEC, answering((request, on) -> systemTopics()));
@@ -107,16 +109,19 @@ public final class TopicHandlers {
         }
     }
 
-    private CompletionStage<Reply> delete(DeleteTopicInBroker request, Exchange exchange) {
-        String topic = request.topic();
-        if (topics.isSystem(topic)) {
-            throw new RequestFailed(
-                    ResponseCode.INVALID_PARAMETER,
-                    "The topic[" + Quoted.bounded(topic) + "] is conflict with system topic.");
+    private CompletionStage<Reply> delete(List<String> names, Exchange exchange) {
+        for (String topic : names) {
+            if (topics.isSystem(topic)) {
+                throw new RequestFailed(
+                        ResponseCode.INVALID_PARAMETER,
+                        "The topic[" + Quoted.bounded(topic) + "] is conflict with system topic.");
+            }
         }
-        TopicConfig before = deletions.topic(topic);
-        if (before != null) {
-            Audit.changed("topic deleted", topic, Who.of(exchange), Differences.of(before, null), "nothing");
+        for (String topic : names) {
+            TopicConfig before = deletions.topic(topic);
+            if (before != null) {
+                Audit.changed("topic deleted", topic, Who.of(exchange), Differences.of(before, null), "nothing");
+            }
         }
         return registered.get().thenApply(done -> Reply.OK);
     }

@@ -15,6 +15,7 @@ import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.broker.TablePage;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.testkit.LogLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -93,6 +94,25 @@ class GroupHandlersTest {
 
         assertThat(broker.groups.find("g")).isNull();
         assertThat(broker.offsets.find("g", "T", 0)).hasValue(5);
+    }
+
+    @Test
+    void listIsDeletedWholeOrNotAtAll() {
+        broker.queues.queue("T", 0, 0, 9);
+        for (String group : List.of("g", "h", "i")) {
+            broker.groups.put(GroupConfig.of(group));
+            broker.offsets.commit(group, "T", 0, 5);
+        }
+
+        assertThat(broker.call(new DeleteGroups(List.of("g", "TOOLS_CONSUMER"), true))
+                        .code())
+                .isEqualTo(29);
+        assertThat(broker.groups.all()).containsKey("g");
+
+        broker.call(new DeleteGroups(List.of("g", "h"), true));
+        broker.call(new DeleteGroups(List.of("i"), false));
+        assertThat(broker.groups.all()).doesNotContainKeys("g", "h", "i");
+        assertThat(broker.offsets.groupsOf("T")).containsExactly("i");
     }
 
     @Test

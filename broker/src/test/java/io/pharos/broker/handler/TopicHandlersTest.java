@@ -14,6 +14,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.TablePage;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.protocol.route.TopicList;
 import io.pharos.testkit.LogLines;
@@ -125,6 +126,20 @@ class TopicHandlersTest {
         assertThat(broker.store.maxOffset("T", 0)).isZero();
         assertThat(broker.groups.mayRead("g", "T")).isTrue();
         assertThat(broker.statistics.find("TOPIC_PUT_NUMS", "T")).isNull();
+    }
+
+    @Test
+    void listIsDeletedWholeOrNotAtAll() {
+        List.of("T", "U", "V").forEach(name -> broker.topics.put(topic(name, 1)));
+
+        assertThat(broker.call(new DeleteTopics(List.of("T", "SCHEDULE_TOPIC_XXXX")))
+                        .code())
+                .isEqualTo(29);
+        assertThat(broker.topics.all()).containsKey("T");
+
+        assertThat(broker.call(new DeleteTopics(List.of("T", "missing", "U", "T"))))
+                .isEqualTo(Reply.OK);
+        assertThat(broker.topics.all()).doesNotContainKeys("T", "U").containsKey("V");
     }
 
     @Test

@@ -53,6 +53,8 @@ import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.broker.ViewBrokerStatsData;
 import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.internal.group.DeleteGroups;
+import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.access.AccessRules;
@@ -144,6 +146,9 @@ public record AdministrationFeature(
                                 .toList())
                         .openToClientsWhile(automatic),
                 operator(DeleteTopicInBroker.SPEC, Action.DELETE).onTopic(DeleteTopicInBroker::topic),
+                operator(DeleteTopics.SPEC, Action.DELETE)
+                        .on(request ->
+                                request.topics().stream().map(Resource::topic).toList()),
                 client(GetAllTopicConfig.SPEC, Action.LIST)
                         .onAll(Resource.Kind.TOPIC)
                         .onAnyReplica(),
@@ -165,6 +170,9 @@ public record AdministrationFeature(
                                 .toList())
                         .openToClientsWhile(automatic),
                 operator(DeleteGroup.SPEC, Action.DELETE).onGroup(DeleteGroup::groupName),
+                operator(DeleteGroups.SPEC, Action.DELETE)
+                        .on(request ->
+                                request.groups().stream().map(Resource::group).toList()),
                 // Without a new value it is a query.
                 operator(GroupForbidden.SPEC, Action.UPDATE)
                         .on(GroupForbidden::group, GroupForbidden::topic)
