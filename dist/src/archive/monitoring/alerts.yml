@@ -204,11 +204,11 @@ groups:
           runbook: docs/operations/monitoring.md#pharosconsumerlagging
 
       - alert: PharosStuckQueues
-        expr: pharos_stuck_queues > 0
+        expr: pharos_stuck_queues > 0 or pharos_stalled_queues > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has queues that no consumer pulls."
+          summary: "{{ $labels.instance }} has queues in which consumers make no progress."
           runbook: docs/operations/monitoring.md#pharosstuckqueues
 
       - alert: PharosMessagesSkipped

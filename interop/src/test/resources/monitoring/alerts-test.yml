@@ -207,6 +207,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'pharos_stuck_queues{job="pharos",instance="a"}', values: 0x20 1x20}
+      - {series: 'pharos_stalled_queues{job="pharos",instance="b"}', values: 0x20 1x20}
     alert_rule_test:
       - {alertname: PharosStuckQueues, eval_time: 20m}
       - alertname: PharosStuckQueues
@@ -214,7 +215,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: pharos, instance: a}
             exp_annotations:
-              summary: a has queues that no consumer pulls.
+              summary: a has queues in which consumers make no progress.
+              runbook: docs/operations/monitoring.md#pharosstuckqueues
+          - exp_labels: {severity: warning, job: pharos, instance: b}
+            exp_annotations:
+              summary: b has queues in which consumers make no progress.
               runbook: docs/operations/monitoring.md#pharosstuckqueues
   - interval: 1m
     input_series:

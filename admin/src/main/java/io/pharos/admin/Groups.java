@@ -116,12 +116,20 @@ public final class Groups {
 
     /**
      * Plans to move a group past its oldest unconsumed message in one queue, and to keep that message as a dead letter. The plan
-     * fails if the group consumes the message first. Apache RocketMQ and Pharos 1.0.0 cannot do it.
+     * fails if the group consumes the message first, or if the broker knows that no consumer has received it. Apache RocketMQ and Pharos
+     * 1.0.0 cannot do it.
      */
     public Plan planSkip(String group, String topic, String broker, int queueId) {
         return Plan.of(
                 session,
                 () -> new MessageSkip(session.client(), only(broker), new GroupTopic(group, topic), queueId, null));
+    }
+
+    /** As {@link #planSkip(String, String, String, int)} for the message at an offset, which no consumer need have received. */
+    public Plan planSkip(String group, String topic, String broker, int queueId, long offset) {
+        return Plan.of(
+                session,
+                () -> new MessageSkip(session.client(), only(broker), new GroupTopic(group, topic), queueId, offset));
     }
 
     /** Plans to drop a group's pending dead letters with these message ids. Apache RocketMQ and Pharos 1.0.0 cannot do it. */

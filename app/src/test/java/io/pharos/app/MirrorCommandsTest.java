@@ -17,10 +17,15 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.TransactionChecker;
+import io.pharos.protocol.broker.GetConsumerListByGroup;
 import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.broker.UnregisterClient;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.frame.Command;
@@ -40,8 +45,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -92,6 +101,33 @@ class MirrorCommandsTest {
                         .switchTo(found, "west")
                         .master())
                 .isEqualTo(master);
+    }
+
+    @Test
+    void newRegionListsTheMembersThatHaveNotReachedItYet() throws Exception {
+        startWithTopic();
+        BrokerClient east = rig.master(rig.east);
+        Membership membership = new Membership(
+                "billing",
+                "CONSUME_PASSIVELY",
+                "CLUSTERING",
+                "CONSUME_FROM_LAST_OFFSET",
+                false,
+                new TreeMap<>(Map.of("orders", Subscription.toTags("orders", "*", 1))));
+        Function<String, HeartBeat> heartbeat = clientId -> HeartBeat.of(
+                new HeartBeatBody(clientId, new TreeSet<>(), new TreeMap<>(Map.of("billing", membership)), 0, false));
+        List.of("first", "second").forEach(clientId -> east.call(heartbeat.apply(clientId)));
+
+        rig.eventually("mirror switch --to west");
+        BrokerClient west = rig.master(rig.west);
+        west.call(heartbeat.apply("first"));
+
+        Supplier<List<String>> members =
+                () -> west.read(new GetConsumerListByGroup("billing"), GetConsumerListByGroup.Answer::decode)
+                        .clientIds();
+        assertThat(members.get()).containsExactly("first", "second");
+        east.call(new UnregisterClient("second", null, "billing"));
+        await().atMost(Duration.ofSeconds(50)).until(members::get, List.of("first")::equals);
     }
 
     private static List<String> join(List<String> first, List<String> second) {

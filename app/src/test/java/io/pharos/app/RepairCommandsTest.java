@@ -23,6 +23,7 @@ import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.ConsumeStats;
 import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
@@ -226,6 +227,49 @@ class RepairCommandsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {"topic purge %s -y", "group skip %s -t %<s --queue 0 -y", "group reset %s -t %<s --to latest -y"
+            })
+    void repairFreesAnOrderedListenerThatHasFetchedTheWholeQueue(String repair) {
+        String name = "stuck-" + repair.split(" ", -1)[1];
+        cluster.ok("topic create " + name + " -q 1 -b a");
+        commit(a, name, name, 0);
+        TestCluster.send(a, name, "poison");
+        AtomicInteger failures = new AtomicInteger();
+        List<String> seen = new CopyOnWriteArrayList<>();
+        ConsumerBuilder builder =
+                client.consumer(name).subscribe(name).maxRetries(1_000_000).localRetryDelay(Duration.ofMillis(50));
+        try (PushConsumer consumer = builder.listenInOrder(message -> {
+            if (message.text().equals("poison")) {
+                throw new IOException("failure " + failures.incrementAndGet());
+            }
+            seen.add(message.text());
+        })) {
+            await().until(() -> failures.get() > 1);
+
+            cluster.ok(repair.formatted(name));
+
+            TestCluster.send(a, name, "good");
+            await().untilAsserted(() -> assertThat(seen).containsExactly("good"));
+            assertLag(name, 0);
+        }
+    }
+
+    @Test
+    void skipRefusesAMessageThatNobodyHasReceivedUnlessItIsNamed() {
+        cluster.ok("topic create unread -q 1 -b a");
+        fill(a, "unread", 2);
+        commit(a, "sleeper", "unread", 0);
+        cluster.join(a, "sleeper", "sleeper-1", "CLUSTERING", Subscription.toTags("unread", "*", 1));
+        String skip = "group skip sleeper -t unread --queue 0 -y";
+
+        assertThat(cluster.fails(skip)).contains("nothing skipped", "has not received", "add --offset 0");
+        assertLag("sleeper", 2);
+
+        assertThat(cluster.ok(skip + " --offset 0")).contains("offset 0 skipped");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"tags", "sql"})
     void skipTakesTheBlockingMessageAndNoneThatTheGroupFiltersOut(String name) {
         cluster.ok("topic create " + name + " -q 1 -b a");
@@ -238,7 +282,7 @@ class RepairCommandsTest {
                 ? client.consumer(name).subscribeWhere(name, "TAGS = 'A'")
                 : client.consumer(name).subscribe(name, "A");
         try (PollConsumer consumer = filtering.startPolling()) {
-            await().until(() -> a.members(name).isPresent());
+            await().until(() -> a.lag(name, name).orElseThrow().get(0).inFlight() == 4);
             String skip = "group skip " + name + " -t " + name + " --queue 0 -y";
             assertThat(a.offsets().get(name, name, 0)).isZero();
             assertThat(cluster.fails(skip + " --offset 0")).contains("waits for offset 2");

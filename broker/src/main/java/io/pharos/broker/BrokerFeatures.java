@@ -19,6 +19,7 @@ import io.pharos.broker.handler.internal.feature.AdministrationFeature;
 import io.pharos.broker.handler.internal.feature.ProgressFeature;
 import io.pharos.broker.handler.internal.feature.RepairFeature;
 import io.pharos.broker.handler.internal.feature.SettingsFeature;
+import io.pharos.broker.handler.internal.feature.StallsFeature;
 import io.pharos.broker.lite.internal.feature.LiteFeature;
 import io.pharos.broker.mirror.internal.feature.MirrorFeature;
 import io.pharos.broker.offset.Offsets;
@@ -256,7 +257,7 @@ final class BrokerFeatures {
                 context.clock(),
                 context.logLimiter());
         features.add(new RetriesFeature(sources, storage, consumers.queues));
-        features.add(new RepairFeature(
+        var repairs = features.add(new RepairFeature(
                 consumers.queues,
                 consumers.pull.filters(),
                 offsets,
@@ -265,6 +266,7 @@ final class BrokerFeatures {
                 consumers.clients,
                 consumers.progress,
                 pops));
+        features.add(new StallsFeature(context, storage.role(), repairs));
     }
 
     private void addOperations(State state, Consumers consumers, FrontEndFeature frontEnds, Promotion promotion)
@@ -289,7 +291,7 @@ final class BrokerFeatures {
                 tables,
                 state.offsets.table(),
                 consumers.nameServers,
-                new MirrorFeature(context, storage, state.offsets.table(), state.tier),
+                new MirrorFeature(context, storage, state.offsets.table(), state.tier, consumers.clients.registry()),
                 () -> consumers.clients.registry().size() > 0,
                 access,
                 threads.replication()));

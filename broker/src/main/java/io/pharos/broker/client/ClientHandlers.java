@@ -73,7 +73,12 @@ public final class ClientHandlers {
         table.onEventLoop(HeartBeat.SPEC, admission::heartbeat)
                 .on(filters.executor(), CheckClientConfig.SPEC, answering(new SubscriptionCheck(filters, clock)::check))
                 .onEventLoop(UnregisterClient.SPEC, answering(this::unregister))
-                .onEventLoop(GetConsumerListByGroup.SPEC, answering((request, on) -> members(request)))
+                .onEventLoop(
+                        GetConsumerListByGroup.SPEC,
+                        (request, exchange) -> clients.turnOf(
+                                        request.consumerGroup(),
+                                        exchange.connection().id())
+                                .thenApply(turn -> members(request)))
                 .onEventLoop(LockQueues.LOCK, answering(this::lock))
                 .onEventLoop(LockQueues.UNLOCK, answering(this::unlock))
                 .on(admin, GetConsumerConnectionList.SPEC, answering((request, on) -> consumers(request)))

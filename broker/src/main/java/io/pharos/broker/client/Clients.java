@@ -2,6 +2,7 @@ package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.client.internal.MovingMembers;
 import io.pharos.broker.client.internal.ReadPositions;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.pull.PullGroups.Subscribed;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -97,6 +99,25 @@ public final class Clients {
     /** Tells the restored members' timeout whether the broker is the master. Not part of the public API. */
     public MasterService masterService() {
         return restored;
+    }
+
+    /** Takes the members that move here from another region. Not part of the public API. */
+    public MovingMembers movingMembers() {
+        return new MovingMembers() {
+            @Override
+            public void expect(List<Away> members) {
+                restored.expectFromOtherRegion(members);
+                memberships
+                        .groups()
+                        .forEach((name, group) -> group.clientIds().forEach(id -> restored.settle(name, id)));
+            }
+
+            @Override
+            public boolean retain(List<Away> members) {
+                restored.retain(members).forEach(group -> notifier.changed(group, true));
+                return !restored.members().isEmpty();
+            }
+        };
     }
 
     /** Sets the listener for the group and id of each consumer that has unregistered. It must not block. Not part of the public API. */
@@ -188,6 +209,11 @@ public final class Clients {
     /** Makes the members of a group rebalance, as after a membership change. */
     public void rouse(String group) {
         notifier.changed(group, false);
+    }
+
+    /** Completes when a connection may have a group's member list; see {@link RebalanceNotifier}. */
+    CompletionStage<?> turnOf(String group, long connectionId) {
+        return notifier.turnOf(group, connectionId);
     }
 
     private void notifyMembers(String name) {

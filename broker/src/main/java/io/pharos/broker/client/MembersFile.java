@@ -6,23 +6,16 @@ import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
 import io.pharos.base.Scheduler;
-import io.pharos.protocol.broker.HeartBeatBody;
-import io.pharos.protocol.broker.Membership;
+import io.pharos.broker.client.internal.MemberLines;
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.store.QueueName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -34,8 +27,7 @@ import org.slf4j.LoggerFactory;
  * lost, or omits a member whose subscriptions are too large, the cost is that of a restart without the file. Blocks on
  * disk I/O. Thread-safe.
  *
- * <p>The first line is the wall-clock time in milliseconds. Each further line is one member: a heartbeat in JSON with
- * one group, then {@code TAB topic TAB queue} for each of its queues.
+ * <p>The first line is the wall-clock time in milliseconds. The further ones are {@link MemberLines}.
  */
 public final class MembersFile {
     private static final Logger LOG = LoggerFactory.getLogger(MembersFile.class);
@@ -48,9 +40,6 @@ public final class MembersFile {
 
     /** Consumers that stop together cost one write. */
     private static final Duration REMOVAL_DELAY = Duration.ofMillis(100);
-
-    /** Heartbeat data may use a third of the heap, and is three times as large in JSON. */
-    private static final int MAX_BYTES = 8 << 20;
 
     /** Measured on the heap. A consumer of 300 topics needs less. */
     private static final int MAX_BYTES_PER_MEMBER = 256 << 10;
@@ -124,7 +113,7 @@ public final class MembersFile {
         text.writeBytes(Long.toString(clock.wallMillis()).getBytes(UTF_8));
         int leftOut = 0;
         for (Away member : members) {
-            byte[] line = text.size() < MAX_BYTES ? line(member) : NO_LINE;
+            byte[] line = text.size() < MemberLines.MAX_BYTES ? line(member) : NO_LINE;
             text.writeBytes(line);
             leftOut += line.length == 0 ? 1 : 0;
         }
@@ -148,17 +137,9 @@ public final class MembersFile {
 
     /** Encodes a member's line with a leading line break. Returns no bytes if the member is too large. */
     private static byte[] line(Away member) {
-        Membership membership = member.membership();
-        HeartBeatBody heartbeat = new HeartBeatBody(
-                member.clientId(), new TreeSet<>(), new TreeMap<>(Map.of(membership.group(), membership)), 0, false);
-        if (HeartbeatQuota.sizeOf(heartbeat) > MAX_BYTES_PER_MEMBER) {
-            return NO_LINE;
-        }
-        StringBuilder line = new StringBuilder("\n").append(new String(heartbeat.encode(), UTF_8));
-        member.queues()
-                .forEach(queue ->
-                        line.append('\t').append(queue.topic()).append('\t').append(queue.queueId()));
-        return line.toString().getBytes(UTF_8);
+        return HeartbeatQuota.sizeOf(MemberLines.heartbeatOf(member)) > MAX_BYTES_PER_MEMBER
+                ? NO_LINE
+                : ("\n" + MemberLines.encode(member)).getBytes(UTF_8);
     }
 
     /**
@@ -187,16 +168,7 @@ public final class MembersFile {
         }
         List<Away> members = new ArrayList<>();
         for (int i = 1; i < lines.length; i++) {
-            String[] parts = lines[i].split("\t", -1);
-            Set<QueueName> queues = new HashSet<>();
-            for (int at = 1; at + 1 < parts.length; at += 2) {
-                queues.add(new QueueName(parts[at], Integer.parseInt(parts[at + 1])));
-            }
-            HeartBeatBody heartbeat = HeartBeatBody.decode(ByteBuffer.wrap(parts[0].getBytes(UTF_8)));
-            heartbeat
-                    .consumerGroups()
-                    .values()
-                    .forEach(membership -> members.add(new Away(heartbeat.clientId(), membership, queues)));
+            members.addAll(MemberLines.decode(lines[i]));
         }
         return members;
     }

@@ -126,7 +126,11 @@ final class Memberships {
             return;
         }
         if (group.named(session.clientId) == null) {
-            effects.add(() -> notifier.changed(name, false));
+            boolean takesQueues = !group.isEmpty() && isNotified(name, member);
+            effects.add(
+                    takesQueues
+                            ? () -> notifier.joined(name, session.connection.id())
+                            : () -> notifier.changed(name, false));
         } else if (isNotified(name, member)) {
             // Only the client that reconnects is notified, because notifications on its old connection were lost.
             effects.add(() -> events.tell(member, name));

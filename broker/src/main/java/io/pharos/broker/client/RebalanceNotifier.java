@@ -1,10 +1,17 @@
 package io.pharos.broker.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -15,11 +22,17 @@ import java.util.function.Consumer;
  * borrow one notification from the next window.
  *
  * <p>A join is notified after a short quiet period, so that many joins cause one notification. No join waits longer
- * than the window, and such notifications are at least a window apart.
+ * than the window, and such notifications are at least a window apart. A newcomer gets the member list only after that
+ * notification, so that the former owners of its queues have stored their offsets when it asks for them.
  */
 final class RebalanceNotifier {
     /** The quiet period that ends a burst of changes is the window divided by this number. */
     private static final int QUIET_DIVISOR = 10;
+
+    /** The time that the former owners get is the window divided by this number. */
+    private static final int HEAD_START_DIVISOR = 2;
+
+    private static final CompletableFuture<Boolean> NOW = CompletableFuture.completedFuture(true);
 
     private final Clock clock;
     private final Scheduler scheduler;
@@ -28,6 +41,11 @@ final class RebalanceNotifier {
     private final long quietNanos;
     private final Consumer<String> notifyGroup;
     private final Map<String, GroupState> groups = new HashMap<>();
+
+    /** Each completes when its newcomer may have the member list. */
+    private final Map<Newcomer, CompletableFuture<Boolean>> newcomers = new ConcurrentHashMap<>();
+
+    private record Newcomer(String group, long connectionId) {}
 
     /**
      * Creates the notifier.
@@ -62,6 +80,9 @@ final class RebalanceNotifier {
         /** The latest time of the pending notification, if the rate limit allows it then. */
         private long latestNanos;
 
+        /** The members whose joins the pending notification announces. */
+        private final List<Newcomer> unannounced = new ArrayList<>();
+
         private long dueNanos;
         private Scheduler.Cancellation timer = () -> {};
 
@@ -89,6 +110,26 @@ final class RebalanceNotifier {
         notifyGroup.accept(group);
     }
 
+    /** Reports that a member has joined a group whose queues other members have. */
+    void joined(String group, long connectionId) {
+        Newcomer newcomer = new Newcomer(group, connectionId);
+        synchronized (groups) {
+            changed(group, false);
+            if (newcomers.putIfAbsent(newcomer, new CompletableFuture<>()) == null) {
+                requireNonNull(groups.get(group)).unannounced.add(newcomer);
+            }
+        }
+    }
+
+    /** Completes when a connection may have the group's member list. */
+    CompletionStage<?> turnOf(String group, long connectionId) {
+        return newcomers.getOrDefault(new Newcomer(group, connectionId), NOW);
+    }
+
+    private void admit(List<Newcomer> announced) {
+        announced.forEach(newcomer -> requireNonNull(newcomers.remove(newcomer)).complete(true));
+    }
+
     private void defer(String group, GroupState state, boolean isLeave, long now) {
         boolean isNew = !state.isPending;
         if (isNew) {
@@ -112,6 +153,12 @@ final class RebalanceNotifier {
     }
 
     private void markNotified(GroupState state, long now) {
+        if (!state.unannounced.isEmpty()) {
+            List<Newcomer> announced = List.copyOf(state.unannounced);
+            state.unannounced.clear();
+            Scheduler.Cancellation unused =
+                    scheduler.schedule(Duration.ofNanos(windowNanos / HEAD_START_DIVISOR), () -> admit(announced));
+        }
         state.isPending = false;
         state.isLeavePending = false;
         state.lastNanos = now;

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * connections counts, because registered clients pull for themselves. A slave does not see which queues a member has. For its
  * members, any queue of the group counts, and the timeout starts when the broker becomes the master.
  *
+ * <p>After a switch of regions, the members of the former master are expected in the same way. They may read there until they
+ * have refreshed their routes, so for them the former master says who is gone.
+ *
  * <p>Thread-safe; costs one field read when no member is expected.
  */
 final class RestoredMembers implements MasterService {
@@ -33,6 +36,9 @@ final class RestoredMembers implements MasterService {
 
     /** Apache RocketMQ's clients send a heartbeat every 30 s. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(35);
+
+    /** They refresh their routes every 30 s, and may send the next heartbeat only after that. */
+    private static final Duration MOVE_TIMEOUT = HEARTBEAT_TIMEOUT.plusSeconds(30);
 
     /** Stands for every queue of a group whose members have no recorded queue. */
     private static final QueueName ANY_QUEUE = new QueueName("", -1);
@@ -52,6 +58,7 @@ final class RestoredMembers implements MasterService {
     private final Map<Long, Set<GroupQueue>> accessed = new ConcurrentHashMap<>();
 
     private volatile boolean isExpecting;
+    private volatile boolean isMove;
     private volatile long sinceNanos;
 
     /** Null on a slave. */
@@ -63,7 +70,28 @@ final class RestoredMembers implements MasterService {
 
     private record GroupQueue(String group, QueueName queue) {}
 
-    /** Restores the members. Must be called once, before clients connect. */
+    /** Expects the members that the master in the other region has. */
+    synchronized void expectFromOtherRegion(List<Away> members) {
+        clear();
+        isMove = true;
+        expect(members);
+    }
+
+    /** Removes the expected members that a list lacks, and returns their groups. */
+    List<String> retain(List<Away> members) {
+        Set<List<String>> present = members.stream()
+                .map(member -> List.of(member.membership().group(), member.clientId()))
+                .collect(Collectors.toSet());
+        List<String> changed = new ArrayList<>();
+        groups.forEach((group, expected) -> {
+            if (expected.keySet().removeIf(id -> !present.contains(List.of(group, id)))) {
+                changed.add(group);
+            }
+        });
+        return changed;
+    }
+
+    /** Restores the members. Must be called before they connect. */
     void expect(List<Away> members) {
         Map<String, Map<String, List<Subscription>>> wanted = new HashMap<>();
         for (Away member : members) {
@@ -164,29 +192,34 @@ final class RestoredMembers implements MasterService {
      *
      * @param isKnown whether a connection has a registered member of a group
      */
-    List<String> removeTimedOut(BiPredicate<String, Long> isKnown) {
+    synchronized List<String> removeTimedOut(BiPredicate<String, Long> isKnown) {
         long elapsed = clock.monotonicNanos() - sinceNanos;
         if (!isExpecting || elapsed < ACCESS_TIMEOUT.toNanos()) {
             return List.of();
         }
-        boolean isExpired = elapsed >= HEARTBEAT_TIMEOUT.toNanos();
+        boolean isExpired = elapsed >= (isMove ? MOVE_TIMEOUT : HEARTBEAT_TIMEOUT).toNanos();
         Set<GroupQueue> accessedByUnregistered = new HashSet<>();
         accessed.forEach((id, queues) ->
                 queues.stream().filter(queue -> !isKnown.test(queue.group, id)).forEach(accessedByUnregistered::add));
         List<String> changed = new ArrayList<>();
         groups.forEach((group, members) -> {
-            if (members.values().removeIf(member -> isExpired || isAbsent(group, member, accessedByUnregistered))) {
+            if (members.values()
+                    .removeIf(member -> isExpired || (!isMove && isAbsent(group, member, accessedByUnregistered)))) {
                 changed.add(group);
             }
         });
         if (isExpired) {
-            isExpecting = false;
-            groups.clear();
-            selections.clear();
-            accessed.clear();
-            consumed = Set.of();
+            clear();
         }
         return changed;
+    }
+
+    private void clear() {
+        isExpecting = false;
+        groups.clear();
+        selections.clear();
+        accessed.clear();
+        consumed = Set.of();
     }
 
     private boolean isAbsent(String group, Away member, Set<GroupQueue> accessedByUnregistered) {

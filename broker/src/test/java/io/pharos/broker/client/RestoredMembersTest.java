@@ -60,6 +60,23 @@ class RestoredMembersTest {
     }
 
     @Test
+    void memberOfTheOtherRegionHasTimeToRefreshItsRouteAndSendAHeartbeat() {
+        world.clients.masterService().start();
+        world.clients.movingMembers().expect(List.of(away("a", 0), away("b", 1)));
+        FakeConnection a = world.connect();
+
+        for (int seconds = 0; seconds < 60; seconds += 4) {
+            world.beat(a, "a", "g");
+            world.advance(Duration.ofSeconds(4));
+        }
+        assertThat(listed()).containsExactly("a", "b");
+
+        world.beat(a, "a", "g");
+        world.advance(Duration.ofSeconds(7));
+        assertThat(listed()).containsExactly("a");
+    }
+
+    @Test
     void pullsOfARegisteredClientDoNotKeepARestoredMember() {
         Set<QueueName> all = IntStream.range(0, 8)
                 .mapToObj(queue -> new QueueName("t", queue))

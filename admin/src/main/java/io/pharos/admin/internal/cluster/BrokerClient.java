@@ -29,6 +29,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.KvTable;
@@ -99,6 +100,16 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 new GetGroupLag(group, topic),
                 ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                 GetGroupLag::decodeQueues);
+    }
+
+    /** The queues in which a group makes no progress. Apache RocketMQ and Pharos before 1.2 report none. */
+    public List<GetStalls.Stall> stalls(String group) {
+        return client.find(
+                        ref.address(),
+                        new GetStalls(group),
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        GetStalls::decodeStalls)
+                .orElse(List.of());
     }
 
     /** Whether pop consumers of Pharos's Java client, which are not members, are connected. Only Pharos 1.1 and later know. */

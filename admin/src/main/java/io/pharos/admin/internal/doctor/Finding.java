@@ -27,7 +27,8 @@ public record Finding(Check check, String subject, String problem, String remedy
         DRIFT,
         DUPLICATE_BROKER,
         LEFT_TOPIC,
-        STORE_REPLACED
+        STORE_REPLACED,
+        NO_PROGRESS
     }
 
     static Finding of(Outcome failure, Check check, String remedy) {

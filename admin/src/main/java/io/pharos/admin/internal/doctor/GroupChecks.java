@@ -1,7 +1,10 @@
 package io.pharos.admin.internal.doctor;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.doctor.Finding.Check;
+import io.pharos.admin.internal.group.GroupFinding;
 import io.pharos.admin.internal.group.LeftTopic;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.ClientConnection;
@@ -37,10 +40,16 @@ final class GroupChecks {
                     .values()
                     .forEach(findings::addAll);
         }
+        Map<String, List<GroupFinding>> reported = reportsFindings
+                ? broker.client()
+                        .map(
+                                online.keySet(),
+                                group -> GroupFinding.read(broker, group, requireNonNull(online.get(group))))
+                : Map.of();
         online.forEach((group, members) -> {
-            members.findings().stream()
-                    .filter(text -> !text.startsWith("client id"))
-                    .forEach(text -> findings.add(reported(broker, group, text)));
+            reported.getOrDefault(group, List.of()).stream()
+                    .filter(finding -> !finding.problem().startsWith("client id"))
+                    .forEach(finding -> findings.add(reported(broker, group, finding)));
             if (!"BROADCASTING".equals(members.messageModel())) {
                 Set<String> ids = new TreeSet<>();
                 for (ClientConnection member : members.connections()) {
@@ -69,7 +78,12 @@ final class GroupChecks {
                 .toList();
     }
 
-    private static Finding reported(BrokerClient broker, String group, String text) {
+    private static Finding reported(BrokerClient broker, String group, GroupFinding finding) {
+        String text = finding.problem();
+        String remedy = finding.remedy();
+        if (remedy != null) {
+            return new Finding(Check.NO_PROGRESS, group, broker + ": " + text, remedy);
+        }
         return text.startsWith("queue[")
                 ? new Finding(
                         Check.STUCK_QUEUE,

@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.group;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
@@ -77,7 +78,8 @@ public final class GroupAdmin {
     public record Summary(
             String name, int members, @Nullable Long lag, int findings, List<String> topics) {}
 
-    private record BrokerView(GroupState state, BrokerLag lag, Map<String, Long> liteLag) {}
+    private record BrokerView(
+            GroupState state, BrokerLag lag, Map<String, Long> liteLag, Map<String, List<GroupFinding>> findings) {}
 
     /** Lists user groups; with {@code all}, also system groups. */
     public Partial<List<Summary>> list(Scope scope, boolean all) {
@@ -232,7 +234,11 @@ public final class GroupAdmin {
 
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {
         GroupState state = GroupState.read(broker, selected);
-        return new BrokerView(state, BrokerLag.read(broker, state), liteLag(broker, state));
+        Map<String, List<GroupFinding>> findings = client.map(
+                state.online().keySet(),
+                group -> GroupFinding.read(
+                        broker, group, requireNonNull(state.online().get(group))));
+        return new BrokerView(state, BrokerLag.read(broker, state), liteLag(broker, state), findings);
     }
 
     /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to. */
@@ -267,7 +273,9 @@ public final class GroupAdmin {
                         .collect(Collectors.groupingBy(member -> String.valueOf(member.clientId()))));
                 online.subscriptions()
                         .forEach((topic, subscription) -> subscriptions.put(topic, subscription.expression()));
-                online.findings().forEach(finding -> findings.add(broker.name() + ": " + finding));
+                view.findings()
+                        .getOrDefault(group, List.of())
+                        .forEach(finding -> findings.add(broker.name() + ": " + finding.text()));
             }
         });
         queues.sort(Comparator.comparing(QueueLag::topic));

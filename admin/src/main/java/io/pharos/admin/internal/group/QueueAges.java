@@ -9,7 +9,6 @@ import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.ClientConnection;
-import io.pharos.protocol.frame.Quoted;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -108,8 +107,7 @@ public final class QueueAges {
     }
 
     private static @Nullable String finding(Group group, QueueLag queue) {
-        String prefix = queue.broker() + ": queue[" + queue.queueId() + "] of topic[" + Quoted.bounded(queue.topic())
-                + "] was ";
+        String prefix = queue.broker() + ": " + GroupFinding.prefix(queue.topic(), queue.queueId());
         return group.findings().stream()
                 .filter(finding -> finding.startsWith(prefix))
                 .map(finding -> finding.substring(prefix.length()))

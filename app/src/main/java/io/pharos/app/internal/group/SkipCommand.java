@@ -39,7 +39,8 @@ final class SkipCommand extends RepairCommand {
     @Option(
             names = "--offset",
             paramLabel = "OFFSET",
-            description = "The message's offset. Default: the group's oldest unconsumed message.")
+            description =
+                    "The message's offset. Default: the group's oldest unconsumed message, if a consumer has received it.")
     private @Nullable Long offset;
 
     @Mixin

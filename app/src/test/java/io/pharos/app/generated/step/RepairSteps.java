@@ -9,6 +9,7 @@ import io.pharos.admin.internal.group.TopicForgetting;
 import io.pharos.admin.internal.message.DeadLetterDrop;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.message.StoredMessage;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.app.generated.client.Messages;
 import io.pharos.app.generated.model.Group;
@@ -21,6 +22,8 @@ import io.pharos.app.generated.model.Topic;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What somebody on call does to messages. Each step checks the preview, and then applies it. */
 public final class RepairSteps {
@@ -107,8 +110,7 @@ public final class RepairSteps {
 
         @Override
         public void run(World world) {
-            MessageSkip skip = new MessageSkip(
-                    world.admin(), brokerOf(queue), new GroupTopic(group, queue.topic()), queue.id(), null);
+            MessageSkip skip = plan(world);
             World.succeed(skip.apply());
             Message skipped = world.model.group(group).skip(world.model.queue(queue), world.model.now());
             world.note(skipped);
@@ -117,6 +119,21 @@ public final class RepairSteps {
                     idsOfDeadLetter(world, group, skipped)
                             .contains(skip.message().id()),
                     () -> "the preview has named " + skip.message());
+        }
+
+        /** A message that nobody has received is skipped only by its offset, which the refusal names. */
+        private MessageSkip plan(World world) {
+            GroupTopic target = new GroupTopic(group, queue.topic());
+            try {
+                return new MessageSkip(world.admin(), brokerOf(queue), target, queue.id(), null);
+            } catch (AdminException refusal) {
+                Matcher offset = Pattern.compile("--offset (\\d+)").matcher(refusal.getMessage());
+                if (!offset.find()) {
+                    throw refusal;
+                }
+                return new MessageSkip(
+                        world.admin(), brokerOf(queue), target, queue.id(), Long.parseLong(offset.group(1)));
+            }
         }
     }
 

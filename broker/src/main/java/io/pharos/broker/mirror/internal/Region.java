@@ -37,6 +37,7 @@ public final class Region {
     private Runnable listener = () -> {};
     private volatile @Nullable ActiveRegion active;
     private @Nullable Leader leader;
+    private volatile @Nullable String formerLeader;
     private @Nullable String conflict;
     private boolean surveyed;
     private boolean searching;
@@ -171,6 +172,7 @@ public final class Region {
 
     private void adopt(ActiveRegion next) {
         active = next;
+        formerLeader = leader == null ? formerLeader : leader.address();
         leader = null;
         LOG.info("active region changed region=[{}] term=[{}]", Quoted.bounded(next.name()), next.term());
         // On the blocking executor, it precedes every change of the log in the new term.
@@ -211,6 +213,11 @@ public final class Region {
     /** The master to follow; null if none is known. It may be down. */
     public @Nullable Leader leader() {
         return leader;
+    }
+
+    /** The address of the master that this replica followed in an earlier term; null if none. Thread-safe. */
+    public @Nullable String formerLeader() {
+        return formerLeader;
     }
 
     /** The region and the term for which the log is sealed against a master of a term; null if it is not. */

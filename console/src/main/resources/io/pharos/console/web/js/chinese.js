@@ -411,6 +411,7 @@ export const chinese = {
     stored: "已存储",
     Stuck: "卡住",
     "Stuck queue": "队列卡住",
+    "No progress": "消费无进展",
     Subscriptions: "订阅关系",
     "Second region": "第二地域",
     "Standbys in the second region": "第二地域的备用副本",

@@ -22,12 +22,12 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.store.TagFilter;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,9 +41,6 @@ record MessageSkips(
         ClientsFeature clients,
         ProgressFeature progress,
         PopFeature pops) {
-    /** The consumer is known to be blocked, so it is not worth waiting long for its next pull. */
-    private static final Duration NOTIFY_AFTER = Duration.ofSeconds(1);
-
     SkipMessage.Skipped skip(SkipMessage request, String host) {
         GroupQueue queue = new GroupQueue(request.group(), request.topic(), request.queueId());
         GetGroupLag.Queue position = positionOf(queue);
@@ -57,6 +54,9 @@ record MessageSkips(
             throw refusal(queue, "waits for offset " + offset + ", not for " + request.offset());
         }
         boolean isPopped = isPopped(queue, offset);
+        if (request.offset() == SkipMessage.OLDEST && !isPopped) {
+            requireDelivered(queue, position, offset);
+        }
         if (!request.dryRun()) {
             // The dead letter comes first, so that a crash can repeat the message but not lose it.
             RepairFeature.await(pops.deadLetter(queue.group(), record.physicalOffset(), host));
@@ -68,6 +68,46 @@ record MessageSkips(
                 key == null || key.isBlank() ? MessageId.text(record.storeHost(), record.physicalOffset()) : key,
                 record.storeMillis(),
                 isPopped ? 0 : Math.max(0, position.first() + position.inFlight() - offset - 1));
+    }
+
+    /**
+     * A message that no consumer has received cannot be the cause, so the operator must name it. Of an offline group that has not
+     * read the queue since the broker's start, that is unknown.
+     */
+    private void requireDelivered(GroupQueue queue, GetGroupLag.Queue position, long offset) {
+        if (isAtExpiredMessage(queue, position)) {
+            throw refusal(
+                    queue,
+                    "is at offset " + position.offset()
+                            + ", whose message has expired; to move it to the oldest message, run"
+                            + " 'pharos group reset' with --queue " + queue.queueId() + " --offset " + position.min());
+        }
+        boolean isKnown = clients.registry().group(queue.group()) != null
+                || offsets.findPulled(queue.group(), queue.topic(), queue.queueId())
+                        .isPresent();
+        if (isKnown && offset >= position.first() + position.inFlight()) {
+            throw refusal(
+                    queue, "has not received its next message; to skip that all the same, add --offset " + offset);
+        }
+    }
+
+    /** Whether a consumer has fetched past the start of the queue, and has not finished a message before that. */
+    boolean isAtExpiredMessage(GroupQueue queue, GetGroupLag.Queue position) {
+        return position.offset() >= 0
+                && position.offset() < position.min()
+                && position.inFlight() > 0
+                && isPulled(queue.group(), queue.topic());
+    }
+
+    /** The offset of the group's oldest delivered message that it has not finished, unless its filters reject all of them. */
+    OptionalLong oldestDelivered(GroupQueue queue, GetGroupLag.Queue position) {
+        return isPopped(queue, position.first())
+                ? OptionalLong.of(position.first())
+                : filtersOf(queue).stream()
+                        .flatMap(filter ->
+                                read(queue, position.first(), position.first() + position.inFlight(), filter).stream())
+                        .mapToLong(MessageRecord::queueOffset)
+                        .min();
     }
 
     private GetGroupLag.Queue positionOf(GroupQueue queue) {
@@ -92,14 +132,18 @@ record MessageSkips(
     /** Whether the message has a receipt, and no consumer that pulls has taken over since. */
     private boolean isPopped(GroupQueue queue, long offset) {
         PopStatus status = pops.service().statusOf(queue, offset);
-        ConsumerGroup online = clients.registry().group(queue.group());
-        boolean isPulled = online != null
+        return status != null && status.visibleAt() >= 0 && !isPulled(queue.group(), queue.topic());
+    }
+
+    /** Whether an online member pulls a topic. */
+    boolean isPulled(String group, String topic) {
+        ConsumerGroup online = clients.registry().group(group);
+        return online != null
                 && online.members().stream()
-                        .filter(member -> member.subscriptions().containsKey(queue.topic()))
+                        .filter(member -> member.subscriptions().containsKey(topic))
                         .anyMatch(member -> member.membership().isPushed()
-                                ? !pops.assignsPop(queue.group(), queue.topic())
+                                ? !pops.assignsPop(group, topic)
                                 : !"CONSUME_POP".equals(member.membership().consumeType()));
-        return status != null && status.visibleAt() >= 0 && !isPulled;
     }
 
     private MessageRecord popped(GroupQueue queue, long offset) {
@@ -180,7 +224,7 @@ record MessageSkips(
             RepairFeature.await(pops.service().finish(queue, offset, offset + 1));
         } else if (offsets.find(queue.group(), queue.topic(), queue.queueId()).orElse(0) <= offset) {
             offsets.reset(queue.group(), queue.topic(), queue.queueId(), offset + 1);
-            progress.notices().reset(queue.group(), queue.topic(), Set.of(queue.queueId()), NOTIFY_AFTER);
+            progress.notices().reset(queue.group(), queue.topic(), Set.of(queue.queueId()), ResetNotices.BLOCKED_AFTER);
         }
     }
 

@@ -2,6 +2,7 @@ package io.pharos.broker.handler.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 
+import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
@@ -28,10 +29,14 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
+import io.pharos.store.QueueName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -91,15 +96,37 @@ public record RepairFeature(
                                         0,
                                         cuts.get(queueId).to()))
                         .toArray(CompletableFuture<?>[]::new)));
+                freeOrderlyConsumers(group, request.topic(), cuts);
             }
         }
         return Reply.ok(ExtFields.builder().put(PurgeTopic.BEGUN, begun).build(), PurgeTopic.encode(cuts));
     }
 
+    /** An orderly consumer retries a message from its own buffer, so only a reset makes it drop a purged one. */
+    private void freeOrderlyConsumers(String group, String topic, List<PurgeTopic.Cut> cuts) {
+        if (!clients.locks().isAnyHeld(group)) {
+            return;
+        }
+        SortedMap<Integer, Long> targets = new TreeMap<>();
+        offsets.of(group, topic).forEach((queueId, offset) -> {
+            if (queueId < cuts.size() && offset < cuts.get(queueId).to()) {
+                targets.put(queueId, cuts.get(queueId).to());
+            }
+        });
+        if (!targets.isEmpty()) {
+            offsets.reset(group, topic, targets);
+            progress.notices().reset(group, topic, targets.keySet(), ResetNotices.BLOCKED_AFTER);
+        }
+    }
+
+    MessageSkips skips() {
+        return new MessageSkips(queues, filters, offsets, clients, progress, pops);
+    }
+
     private Reply skip(SkipMessage request, Exchange exchange) {
         pops.service().publishOffsets();
-        SkipMessage.Skipped skipped = new MessageSkips(queues, filters, offsets, clients, progress, pops)
-                .skip(request, exchange.connection().host());
+        SkipMessage.Skipped skipped =
+                skips().skip(request, exchange.connection().host());
         if (!request.dryRun()) {
             Audit.changed(
                     "message skipped",
@@ -124,7 +151,9 @@ public record RepairFeature(
                     ResponseCode.INVALID_PARAMETER,
                     "the lite group " + Quoted.bounded(group) + " is bound to its topic; delete the group instead");
         }
-        if (clients.names().subscribed(group).contains(topic) || pops.isPopping(group, topic)) {
+        if (clients.names().subscribed(group).contains(topic)
+                || pops.isPopping(group, topic)
+                || isAssigned(group, topic)) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "group " + Quoted.bounded(group) + " still consumes topic " + Quoted.bounded(topic)
@@ -141,6 +170,21 @@ public record RepairFeature(
                     "topic forgotten", group + " of topic " + topic, Who.of(exchange), before.toString(), "no offsets");
         }
         return Reply.OK;
+    }
+
+    /** A consumer that assigns itself queues names no topic in its heartbeats. Until it has pulled, it may read any. */
+    private boolean isAssigned(String group, String topic) {
+        ConsumerGroup online = clients.registry().group(group);
+        if (online == null) {
+            return false;
+        }
+        Map<Long, Set<QueueName>> pulled = clients.stuck().pulled().getOrDefault(group, Map.of());
+        return online.members().stream()
+                .filter(member -> !member.membership().isPushed()
+                        && member.subscriptions().isEmpty())
+                .map(member -> pulled.getOrDefault(member.connection().id(), Set.of()))
+                .anyMatch(read -> read.isEmpty()
+                        || read.stream().anyMatch(queue -> queue.topic().equals(topic)));
     }
 
     /** Waits for a change. Throws {@link RequestFailed} unless it is confirmed. */

@@ -29,6 +29,9 @@ record ResetNotices(Pulling pulling, Clients clients, Offsets offsets, Scheduler
     /** By then, every consumer that still pulls has followed. */
     private static final Duration FOLLOWED_AFTER = Duration.ofSeconds(15);
 
+    /** For a consumer that is known to be blocked, it is not worth waiting long for its next pull. */
+    static final Duration BLOCKED_AFTER = Duration.ofSeconds(1);
+
     @Override
     public void reset(String group, String topic, Set<Integer> queueIds) {
         reset(group, topic, queueIds, FOLLOWED_AFTER);

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.broker.client.Clients;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.mirror.internal.MemberTransfer;
 import io.pharos.broker.mirror.internal.MirrorFacts;
 import io.pharos.broker.mirror.internal.MirrorHost;
 import io.pharos.broker.mirror.internal.MirrorState;
@@ -70,6 +72,7 @@ public final class MirrorFeature implements MirrorHost {
     final StorageFeature storage;
     final MirrorState state = new MirrorState(this::sealed);
     final SavedTails tails;
+    final MemberTransfer members;
 
     private final Supplier<BrokerConfig> config;
     private final Offsets offsets;
@@ -87,7 +90,9 @@ public final class MirrorFeature implements MirrorHost {
     /** The parts of a broker that has a region. */
     record Running(ReplicaContext context, Region region, MirroredReplica replica, Predicate<Exchange> admits) {}
 
-    public MirrorFeature(FeatureContext context, StorageFeature storage, Offsets offsets, TierFeature tier) {
+    public MirrorFeature(
+            FeatureContext context, StorageFeature storage, Offsets offsets, TierFeature tier, Clients clients) {
+        members = new MemberTransfer(clients);
         config = context.config();
         this.storage = storage;
         this.offsets = offsets;
@@ -267,6 +272,10 @@ public final class MirrorFeature implements MirrorHost {
         if (promoted) {
             LOG.warn("region promoted, consumers of lost messages are moved back term=[{}]", term);
             offsets.replicated().setLogComplete(false);
+        }
+        String formerMaster = require().region.formerLeader();
+        if (facts().startedTerm() < term && !promoted && formerMaster != null) {
+            members.takeFrom(formerMaster, require().context);
         }
         services.run();
         if (promoted) {

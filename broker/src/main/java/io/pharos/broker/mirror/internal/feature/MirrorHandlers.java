@@ -22,6 +22,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.DeleteSavedTail;
+import io.pharos.protocol.internal.mirror.GetGroupMembers;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.GetRegion;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
@@ -62,6 +63,7 @@ final class MirrorHandlers {
         WorkerPool pool = broker.pool(Pool.ADMIN);
         broker.requests(
                         RequestDescriptor.replica(GetRegion.SPEC, Action.GET).withoutRateLimit(),
+                        RequestDescriptor.replica(GetGroupMembers.SPEC, Action.GET),
                         RequestDescriptor.query(GetMirrorStatus.SPEC),
                         RequestDescriptor.operator(SwitchRegion.SPEC, Action.UPDATE)
                                 .onAnyReplica(),
@@ -69,6 +71,7 @@ final class MirrorHandlers {
                         onTail(ReadSavedTail.SPEC),
                         onTail(DeleteSavedTail.SPEC))
                 .onEventLoop(GetRegion.SPEC, Handler.answering(this::region))
+                .on(pool, GetGroupMembers.SPEC, Handler.answering(this::members))
                 .on(pool, GetMirrorStatus.SPEC, (request, exchange) -> status())
                 .onEventLoop(SwitchRegion.SPEC, this::switchRegion)
                 .onEventLoop(RemoveStandby.SPEC, this::removeStandby)
@@ -90,6 +93,15 @@ final class MirrorHandlers {
                 .report(running.replica().group())
                 .admitting(running.admits().test(exchange))
                 .encode());
+    }
+
+    private Reply members(GetGroupMembers request, Exchange exchange) {
+        if (!mirror.require().admits().test(exchange)) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "only a replica may list all members; add its address to haAllow, or give all brokers a peerAccessKey");
+        }
+        return Reply.ok(mirror.members.export());
     }
 
     private static <T> CompletableFuture<T> onLoop(Running running, Supplier<T> task) {

@@ -12,7 +12,7 @@ import { loadedCluster, topology } from "./topology.js";
 
 const MAX_FINDINGS = 100;
 const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable", "duplicate_broker", "store_replaced"];
-const GROUP_CHECKS = ["duplicate_client_id", "mixed_subscriptions", "stuck_queue"];
+const GROUP_CHECKS = ["duplicate_client_id", "mixed_subscriptions", "stuck_queue", "no_progress"];
 
 /** @returns {Record<string, string>} */
 const checkNames = () => ({
@@ -25,6 +25,7 @@ const checkNames = () => ({
     duplicate_client_id: t("Duplicate client ID"),
     mixed_subscriptions: t("Mixed subscriptions"),
     stuck_queue: t("Stuck queue"),
+    no_progress: t("No progress"),
     no_master: t("No master"),
     group_down: t("Broker group down"),
     replication: t("Replication"),

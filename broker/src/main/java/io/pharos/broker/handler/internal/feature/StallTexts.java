@@ -1,0 +1,69 @@
+package io.pharos.broker.handler.internal.feature;
+
+import io.pharos.broker.handler.internal.feature.IgnoredRedirects.Ignored;
+import io.pharos.broker.handler.internal.feature.ProgressTracker.Symptom;
+import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.protocol.internal.group.GetStalls.Stall;
+
+/** Says why a group makes no progress in a queue of a broker, and what to do. */
+record StallTexts(String broker) {
+    Stall blocked(GroupQueue queue, Symptom symptom, long offset) {
+        return stall(
+                queue,
+                "blocked for " + symptom.duration().toSeconds() + " s by the message at offset[" + offset
+                        + "], which was delivered and is not finished",
+                "fix the consumer, or make the message a dead letter with " + command("skip", queue, offset));
+    }
+
+    Stall blockedByExpired(GroupQueue queue, Symptom symptom) {
+        return stall(
+                queue,
+                "blocked for " + symptom.duration().toSeconds() + " s by the message at offset["
+                        + symptom.queue().offset() + "], which was delivered and has expired since",
+                "fix the consumer, or move it on with "
+                        + command("reset", queue, symptom.queue().min()));
+    }
+
+    Stall notReceived(GroupQueue queue, Symptom symptom) {
+        long waiting = symptom.queue().unconsumed() - symptom.queue().inFlight();
+        return stall(
+                queue,
+                "not received from for " + symptom.duration().toSeconds() + " s, although " + waiting
+                        + " messages wait; the consumers hold "
+                        + symptom.queue().inFlight() + " others",
+                "check that the consumers' listeners return, and that they receive from this broker");
+    }
+
+    Stall fallingBehind(GroupQueue queue, Symptom symptom) {
+        return stall(
+                queue,
+                "falling behind for " + symptom.duration().toSeconds()
+                        + " s: the topic's lag on this broker has only grown, from " + symptom.lagBefore() + " to "
+                        + symptom.lag(),
+                "add consumers or threads, or make them faster");
+    }
+
+    Stall ignoredRedirect(Ignored redirect) {
+        return stall(
+                redirect.queue(),
+                "not read for " + redirect.duration().toSeconds() + " s: a consumer on " + redirect.host()
+                        + " keeps asking for offset[" + redirect.offset()
+                        + "], and does not follow the redirect to offset["
+                        + redirect.target() + "]",
+                "set that application's own offset to " + redirect.target());
+    }
+
+    private String command(String verb, GroupQueue queue, long offset) {
+        return "'pharos group " + verb + " " + word(queue.group()) + " --topic " + word(queue.topic()) + " --broker "
+                + word(broker) + " --queue " + queue.queueId() + " --offset " + offset + "'";
+    }
+
+    /** A name may have characters that a shell would interpret, such as {@code |}. */
+    private static String word(String name) {
+        return name.replaceAll("[^\\w%.-]", "\\\\$0");
+    }
+
+    private static Stall stall(GroupQueue queue, String problem, String remedy) {
+        return new Stall(queue.topic(), queue.queueId(), problem, remedy);
+    }
+}

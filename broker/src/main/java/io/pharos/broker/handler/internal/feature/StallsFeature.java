@@ -1,0 +1,184 @@
+package io.pharos.broker.handler.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+import static java.util.Objects.requireNonNullElseGet;
+
+import io.pharos.broker.client.ConsumerGroup;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.handler.internal.feature.ProgressTracker.Mode;
+import io.pharos.broker.handler.internal.feature.ProgressTracker.Symptom;
+import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.role.internal.Role;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetGroupLag.Queue;
+import io.pharos.protocol.internal.group.GetStalls;
+import io.pharos.protocol.internal.group.GetStalls.Stall;
+import io.pharos.protocol.route.Names;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.RequestTable;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the running consumers that make no progress while they are owed messages. A master scans them on one thread. */
+public final class StallsFeature implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(StallsFeature.class);
+    private static final int SCANS_PER_TIMEOUT = 4;
+    private static final int MAX_STALLS_PER_GROUP = 20;
+
+    /** Heartbeats can name millions of queues. A tracked queue takes about 100 bytes. */
+    private static final int MAX_QUEUES = 50_000;
+
+    private final FeatureContext context;
+    private final Role role;
+    private final RepairFeature repairs;
+    private final MessageSkips skips;
+    private final Duration timeout;
+    private final StallTexts texts;
+    private final IgnoredRedirects redirects;
+
+    private Map<GroupTopic, ProgressTracker> trackers = Map.of();
+    private volatile Map<String, List<Stall>> found = Map.of();
+
+    private record GroupTopic(String group, String topic) {}
+
+    /** It looks at groups as the repairs do, so that it names the message that a skip would take. */
+    public StallsFeature(FeatureContext context, Role role, RepairFeature repairs) {
+        this.context = context;
+        this.role = role;
+        this.repairs = repairs;
+        skips = repairs.skips();
+        timeout = Duration.ofSeconds(context.config().get().get(BrokerKeys.STUCK_QUEUE_SECONDS));
+        texts = new StallTexts(context.config().get().identity().name());
+        redirects = new IgnoredRedirects(context.clock(), timeout);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        RequestTable.Builder table = broker.requests(query(GetStalls.SPEC).onGroup(GetStalls::group))
+                .onEventLoop(
+                        GetStalls.SPEC,
+                        Handler.answering((request, exchange) ->
+                                Reply.ok(GetStalls.encode(found.getOrDefault(request.group(), List.of())))));
+        broker.metrics(metrics -> metrics.gauge(
+                "pharos_stalled_queues",
+                "Queues in which a group's running consumers make no progress.",
+                () -> found.values().stream().mapToInt(List::size).sum()));
+        if (!timeout.isZero()) {
+            table.intercept(PullMessage.SPEC.code(), redirects).intercept(PullMessage.LITE.code(), redirects);
+            broker.onStart(() -> context.background().every(timeout.dividedBy(SCANS_PER_TIMEOUT), this::scan));
+        }
+    }
+
+    private void scan() {
+        Scan scan = new Scan();
+        redirects.scan().forEach(ignored -> scan.add(ignored.queue().group(), texts.ignoredRedirect(ignored)));
+        if (role.isMaster()) {
+            repairs.pops().service().publishOffsets();
+            repairs.clients().registry().groups().values().forEach(scan::check);
+        }
+        trackers = scan.lagging;
+        found = scan.stalls;
+        if (scan.queues > MAX_QUEUES && context.logLimiter().allows()) {
+            LOG.warn("too many queues, the scan for stalled consumers is incomplete checked=[{}]", MAX_QUEUES);
+        }
+    }
+
+    private final class Scan {
+        private final long now = context.clock().monotonicNanos();
+        private final Map<GroupTopic, ProgressTracker> lagging = new HashMap<>();
+        private final Map<String, List<Stall>> stalls = new HashMap<>();
+        private int queues;
+
+        /** The offsets of a broadcasting group are not the broker's, and a retry topic has no order or fixed pace. */
+        private void check(ConsumerGroup group) {
+            if (group.members().stream().anyMatch(member -> member.membership().isBroadcasting())) {
+                return;
+            }
+            for (String topic : repairs.progress().lag().topicsOf(group.name())) {
+                try {
+                    if (!topic.startsWith(Names.RETRY) && queues <= MAX_QUEUES) {
+                        check(group, topic);
+                    }
+                } catch (RequestFailed | UncheckedIOException unreadable) {
+                    LOG.debug("progress not checked topic=[{}]", Quoted.bounded(topic), unreadable);
+                }
+            }
+        }
+
+        private void check(ConsumerGroup group, String topic) {
+            String name = group.name();
+            boolean isSubscribed = group.subscriptions().containsKey(topic);
+            boolean pops = isSubscribed && !skips.isPulled(name, topic);
+            boolean commits = pops
+                    || group.members().stream()
+                            .anyMatch(member -> member.membership().isPushed());
+            // A polling consumer without an offset may keep its own.
+            List<Queue> owed = repairs.progress().lag().of(name, topic).stream()
+                    .filter(queue -> queue.state() == GetGroupLag.State.OWED && (commits || queue.offset() >= 0))
+                    .toList();
+            queues += owed.size();
+            if (owed.stream().allMatch(queue -> queue.unconsumed() == 0)) {
+                return;
+            }
+            GroupTopic key = new GroupTopic(name, topic);
+            ProgressTracker tracker =
+                    requireNonNullElseGet(trackers.get(key), () -> new ProgressTracker(timeout, now, owed));
+            lagging.put(key, tracker);
+            GroupConfig config = repairs.groups().find(name);
+            boolean isOrdered = pops
+                    ? config != null && config.consumeMessageOrderly()
+                    : repairs.clients().locks().isAnyHeld(name);
+            tracker.scan(now, new Mode(pops, isOrdered), owed).stream()
+                    .limit(MAX_STALLS_PER_GROUP)
+                    .forEach(symptom -> describe(
+                                    new GroupQueue(name, topic, symptom.queue().queueId()), symptom)
+                            .ifPresent(stall -> add(name, stall)));
+        }
+
+        private void add(String group, Stall stall) {
+            List<Stall> ofGroup = stalls.computeIfAbsent(group, name -> new ArrayList<>());
+            if (ofGroup.size() < MAX_STALLS_PER_GROUP) {
+                ofGroup.add(stall);
+            }
+            if (ofGroup.size() == 1
+                    && !found.containsKey(group)
+                    && context.logLimiter().allows()) {
+                LOG.warn(
+                        "consumers make no progress group=[{}] topic=[{}] queue=[{}] problem=[{}]",
+                        Quoted.bounded(group),
+                        Quoted.bounded(stall.topic()),
+                        stall.queueId(),
+                        stall.problem());
+            }
+        }
+    }
+
+    /** A consumer need not commit the messages that its filter rejects, so they block nothing. */
+    private Optional<Stall> describe(GroupQueue queue, Symptom symptom) {
+        return switch (symptom.cause()) {
+            case BLOCKED ->
+                skips.isAtExpiredMessage(queue, symptom.queue())
+                        ? Optional.of(texts.blockedByExpired(queue, symptom))
+                        : skips.oldestDelivered(queue, symptom.queue()).stream()
+                                .mapToObj(offset -> texts.blocked(queue, symptom, offset))
+                                .findFirst();
+            case NOT_RECEIVED -> Optional.of(texts.notReceived(queue, symptom));
+            case FALLING_BEHIND -> Optional.of(texts.fallingBehind(queue, symptom));
+        };
+    }
+}
