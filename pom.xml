@@ -43,6 +43,7 @@
     <module>dist</module>
     <module>interop/peers/rocketmq-4.9.7</module>
     <module>interop/peers/rocketmq-5.5.0</module>
+    <module>interop/peers/rocketmq-5.5.1</module>
     <module>interop/peers/proxy-5.5.0</module>
     <module>interop</module>
     <module>bench</module>

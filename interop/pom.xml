@@ -142,6 +142,19 @@
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
+      <artifactId>pharos-peer-rocketmq-5.5.1</artifactId>
+      <version>1-SNAPSHOT</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
       <artifactId>pharos-examples</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -42,7 +42,7 @@ class StandaloneTest {
     @Test
     void apacheClientProducesAndConsumesWithoutSetup() throws Exception {
         Standalone pharos = LAB.standalone().awaitGreeting();
-        for (Release release : Release.values()) {
+        for (Release release : Release.majors()) {
             produceAndConsume(release, pharos.nameServer());
         }
 

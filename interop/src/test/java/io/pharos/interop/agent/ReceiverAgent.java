@@ -201,7 +201,7 @@ public final class ReceiverAgent {
     }
 
     /** The type of the parameter has moved between the releases. */
-    private static void beBroadcasting(DefaultMQPushConsumer consumer) throws Exception {
+    static void beBroadcasting(DefaultMQPushConsumer consumer) throws Exception {
         Method setter = Arrays.stream(DefaultMQPushConsumer.class.getMethods())
                 .filter(method -> method.getName().equals("setMessageModel"))
                 .findFirst()

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -80,7 +79,7 @@ class BatchTopicTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#majors")
     void orderedConsumerReceivesEachMessageOnceAtTheOffsetOfItsReceipt(Release release) {
         Receiver receiver = receiver(release);
         receiver.start("ordered", "orderly", release + "-ordered", TOPIC);

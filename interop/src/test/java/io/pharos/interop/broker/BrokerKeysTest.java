@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the broker's keys with the fields of Apache RocketMQ's configuration classes: names and defaults. */
 @Tag(Tags.INTEGRATION)
@@ -68,7 +68,7 @@ class BrokerKeysTest {
             "controllerHeartBeatTimeoutMills");
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#majors")
     void everyKeyOfApacheIsKnown(Release release) throws Exception {
         Set<String> known = new HashSet<>(Set.of("useTLS"));
         BrokerConfig.reader().build().catalog().all().forEach(key -> known.add(key.name()));

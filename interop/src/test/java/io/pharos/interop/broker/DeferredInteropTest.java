@@ -93,7 +93,7 @@ class DeferredInteropTest {
     @Test
     void clientsOfBothReleasesUseTransactionsFiltersAndTimers() {
         Broker pharos = lab.broker(spec.as(Broker.Kind.PHAROS)).awaitRegistered(server);
-        for (Release release : Release.values()) {
+        for (Release release : Release.majors()) {
             String topic = release.name();
             createTopic(pharos, topic);
             DeferredClient client = lab.deferredClient(release, server.address(), "group" + topic);

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Apache RocketMQ's producers and consumers of both releases on one broker. */
@@ -87,7 +86,7 @@ class DeliveryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#majors")
     void everySendModeIsConsumedOnceInQueueOrder(Release release) {
         List<String> topics =
                 WAYS_TO_SEND.stream().map(way -> topic(release + "-" + way)).toList();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clients that send and query their group's members on the VIP channel, the broker's port minus two. Old clients and
@@ -41,7 +41,7 @@ class VipChannelTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#majors")
     void clientsAreServedOnTheVipChannel(Release release) {
         String topic = LAB.mqAdmin().topic(SERVER.address(), "vip-" + release, 4);
         Sender sender = LAB.sender(release, SERVER.address(), "writers");

@@ -43,8 +43,13 @@ public final class Lab implements AutoCloseable {
      * @param clientOptions further options of the JVMs that Apache RocketMQ's clients run in
      */
     public Lab(Class<?> test, String... clientOptions) {
+        this(test.getSimpleName(), clientOptions);
+    }
+
+    /** The same with the name of its directory, for a test that needs several labs. */
+    public Lab(String name, String... clientOptions) {
         this.clientOptions = List.of(clientOptions);
-        directory = Path.of("target", "lab", test.getSimpleName()).toAbsolutePath();
+        directory = Path.of("target", "lab", name).toAbsolutePath();
         remove(directory);
     }
 
@@ -93,9 +98,14 @@ public final class Lab implements AutoCloseable {
 
     /** A broker; it may still be starting when this returns. */
     public Broker broker(BrokerSpec spec) {
+        return broker(spec, ownClasspath());
+    }
+
+    /** The same with the class path of another build of Pharos. */
+    public Broker broker(BrokerSpec spec, String classpath) {
         Path home = home(spec.name() + "-" + spec.id());
         Broker broker = spec.kind() == Broker.Kind.PHAROS
-                ? PharosBroker.start(home, spec, ownClasspath())
+                ? PharosBroker.start(home, spec, classpath)
                 : ApacheBroker.start(home, spec);
         return keep(broker, broker::close);
     }
@@ -326,7 +336,7 @@ public final class Lab implements AutoCloseable {
         return agent(Release.V5_5_0, List.of(), home, mainClass, arguments);
     }
 
-    private ChildJvm agent(Release release, List<String> prefix, Path home, String mainClass, List<String> arguments) {
+    ChildJvm agent(Release release, List<String> prefix, Path home, String mainClass, List<String> arguments) {
         List<String> options = new ArrayList<>(release.options());
         options.add("-Xmx256m");
         options.addAll(clientOptions);
@@ -367,7 +377,8 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    static void remove(Path directory) {
+    /** Deletes a directory with its contents, if it exists. */
+    public static void remove(Path directory) {
         if (!Files.exists(directory)) {
             return;
         }

@@ -96,7 +96,7 @@ public final class PopPeers {
         return "127.0.0.1:" + port;
     }
 
-    private ChildJvm startJava(String classes, String main, String endpoint, boolean toFile, List<String> options) {
+    ChildJvm startJava(String classes, String main, String endpoint, boolean toFile, List<String> options) {
         String jar = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> entry.contains("rocketmq-client-java"))
                 .findFirst()
@@ -109,7 +109,7 @@ public final class PopPeers {
         return lab.keep(child, child::close);
     }
 
-    private ChildJvm startNode(String script, String endpoint, boolean toFile, String... arguments) {
+    ChildJvm startNode(String script, String endpoint, boolean toFile, String... arguments) {
         Path home = lab.home("grpc-node");
         // The client writes its log below the home directory.
         List<String> line = new ArrayList<>(List.of(
@@ -119,13 +119,14 @@ public final class PopPeers {
         return lab.keep(child, child::close);
     }
 
-    private Path nodeProject() {
+    private synchronized Path nodeProject() {
         if (nodeProject == null) {
             Path project = lab.home("node-project");
             for (String file : List.of(
                     "peers/grpc-node/package.json",
                     "peers/grpc-node/package-lock.json",
                     "peers/grpc-node/agent.js",
+                    "peers/grpc-node/application.js",
                     "../examples/grpc-node/quickstart.js")) {
                 try {
                     Files.copy(Path.of(file), project.resolve(Path.of(file).getFileName()));

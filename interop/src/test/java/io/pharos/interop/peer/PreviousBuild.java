@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 /** An earlier release. It is built from the git history once, and its jars stay in {@code ~/.cache/pharos-releases}. */
 public enum PreviousBuild {
     LAST_RELEASE("b8f7978c"),
+    /** Has the faults that the programs with Apache RocketMQ's clients must find. */
+    RELEASE_1_1_0("419cbb6c"),
     WITHOUT_FEATURE_LEVELS("e28083e");
 
     private static final String MAVEN = "mvn -B -ntp -Punchecked -Dmaven.test.skip -pl app -am package";

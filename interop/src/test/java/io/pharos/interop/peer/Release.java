@@ -13,7 +13,9 @@ public enum Release {
     /** The release that Pharos replaces. */
     V5_5_0("5.5.0"),
     /** The last 4.x release. */
-    V4_9_7("4.9.7");
+    V4_9_7("4.9.7"),
+    /** The latest release. It differs little from 5.5.0, so only some tests run it. */
+    V5_5_1("5.5.1");
 
     /**
      * The packages that Apache RocketMQ's start scripts open on Java 17. TLS is disabled, because its servers would
@@ -34,7 +36,12 @@ public enum Release {
         this.number = number;
     }
 
-    /** The releases for a case that only repeats itself with the older one: both in a soak run, otherwise the newer. */
+    /** One release of each major version. */
+    public static List<Release> majors() {
+        return List.of(V5_5_0, V4_9_7);
+    }
+
+    /** The releases for a case that only repeats itself with the others: all in a soak run, otherwise 5.5.0. */
     public static List<Release> ofThisRun() {
         return Soak.isRunning() ? List.of(values()) : List.of(V5_5_0);
     }

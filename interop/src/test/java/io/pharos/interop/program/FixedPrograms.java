@@ -1,0 +1,188 @@
+package io.pharos.interop.program;
+
+import static io.pharos.interop.program.Library.GRPC_JAVA;
+import static io.pharos.interop.program.Library.JAVA_4_9_7;
+import static io.pharos.interop.program.Library.JAVA_5_5_0;
+import static io.pharos.interop.program.Library.JAVA_5_5_1;
+import static io.pharos.interop.program.Program.From.FIRST;
+import static io.pharos.interop.program.Program.From.LAST;
+import static io.pharos.interop.program.Step.Fault.ELECT;
+import static io.pharos.interop.program.Step.Fault.KILL_BROKER;
+import static io.pharos.interop.program.Step.Fault.RESTART_BROKER;
+import static io.pharos.interop.program.Step.Outcome.BAD;
+import static io.pharos.interop.program.Step.Outcome.FAILS_ONCE;
+import static io.pharos.interop.program.Step.Outcome.GOOD;
+import static io.pharos.interop.program.Step.Simple.ASK_DOCTOR;
+import static io.pharos.interop.program.Step.Simple.EXPIRE;
+import static io.pharos.interop.program.Step.Simple.PURGE;
+import static io.pharos.interop.program.Step.Simple.RECREATE;
+import static io.pharos.interop.program.Step.Simple.SETTLE;
+import static io.pharos.interop.program.Step.Simple.SKIP;
+import static io.pharos.interop.program.Step.Target.EARLIEST;
+import static io.pharos.interop.program.Step.Target.LATEST;
+import static io.pharos.interop.program.Step.Tool.MQADMIN;
+import static io.pharos.interop.program.Step.Tool.PHAROS;
+import static io.pharos.interop.program.Way.BROADCAST;
+import static io.pharos.interop.program.Way.GRPC_PUSH;
+import static io.pharos.interop.program.Way.GRPC_SIMPLE;
+import static io.pharos.interop.program.Way.LITE_PULL;
+import static io.pharos.interop.program.Way.ORDERLY;
+import static io.pharos.interop.program.Way.PULL;
+import static io.pharos.interop.program.Way.PULL_RANGES;
+
+import io.pharos.interop.program.Step.Fault;
+import io.pharos.interop.program.Step.Reset;
+import io.pharos.interop.program.Step.Send;
+import io.pharos.interop.program.Step.SendToOneQueue;
+import io.pharos.interop.program.Step.Start;
+import io.pharos.interop.program.Step.Stop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The programs of an ordinary run: the faults that searches have found, and each way to consume through each recovery. */
+final class FixedPrograms {
+    private FixedPrograms() {}
+
+    /** A crash that loses nothing. */
+    static Batch afterAKill() {
+        List<Program> programs = new ArrayList<>(List.of(
+                Program.of(JAVA_5_5_0, PULL_RANGES, LAST, new Send(2), KILL_BROKER, new Send(3), new Start(0)),
+                Program.of(
+                        JAVA_4_9_7,
+                        PULL,
+                        FIRST,
+                        new Send(2),
+                        new Start(0),
+                        SETTLE,
+                        new Stop(0),
+                        KILL_BROKER,
+                        new Send(2),
+                        new Start(0),
+                        SETTLE,
+                        new Stop(0)),
+                Program.of(JAVA_5_5_1, PULL_RANGES, LAST, KILL_BROKER, RECREATE, new Send(3), new Start(0)),
+                Program.of(
+                        JAVA_4_9_7,
+                        BROADCAST,
+                        FIRST,
+                        KILL_BROKER,
+                        new Send(2),
+                        new Start(0),
+                        SETTLE,
+                        new Reset(MQADMIN, EARLIEST)),
+                Program.of(
+                        JAVA_4_9_7,
+                        BROADCAST,
+                        FIRST,
+                        new Send(2),
+                        new Start(0),
+                        SETTLE,
+                        new Stop(0),
+                        new Reset(PHAROS, EARLIEST),
+                        KILL_BROKER),
+                Program.of(
+                        JAVA_5_5_0,
+                        PULL_RANGES,
+                        FIRST,
+                        new Send(2),
+                        new Start(0),
+                        SETTLE,
+                        new Reset(MQADMIN, EARLIEST),
+                        KILL_BROKER),
+                Program.of(
+                        JAVA_5_5_0,
+                        ORDERLY,
+                        FIRST,
+                        KILL_BROKER,
+                        new Start(0),
+                        new SendToOneQueue(BAD),
+                        SETTLE,
+                        PURGE,
+                        new SendToOneQueue(GOOD),
+                        SKIP),
+                Program.of(
+                        JAVA_4_9_7, ORDERLY, FIRST, KILL_BROKER, new Start(0), new SendToOneQueue(BAD), SETTLE, PURGE),
+                Program.of(
+                        JAVA_5_5_1,
+                        ORDERLY,
+                        FIRST,
+                        KILL_BROKER,
+                        new Start(0),
+                        new SendToOneQueue(BAD),
+                        SETTLE,
+                        new Reset(MQADMIN, LATEST)),
+                Program.of(
+                        JAVA_5_5_0,
+                        ORDERLY,
+                        FIRST,
+                        KILL_BROKER,
+                        new Start(0),
+                        new SendToOneQueue(BAD),
+                        ASK_DOCTOR,
+                        SKIP),
+                Program.of(GRPC_JAVA, GRPC_SIMPLE, LAST, KILL_BROKER, new Start(0), new SendToOneQueue(GOOD), SETTLE)));
+        return new Batch(Topology.TWO_GROUPS, programs);
+    }
+
+    static Batch behindABalancer() {
+        List<Program> programs = new ArrayList<>(List.of(
+                Program.of(
+                        JAVA_5_5_0,
+                        LITE_PULL,
+                        LAST,
+                        new Send(2),
+                        new Send(2),
+                        EXPIRE,
+                        new Start(0),
+                        new SendToOneQueue(GOOD),
+                        SETTLE,
+                        RESTART_BROKER,
+                        new Stop(0),
+                        new Start(0)),
+                Program.of(
+                        GRPC_JAVA,
+                        GRPC_SIMPLE,
+                        LAST,
+                        new Send(2),
+                        new Send(2),
+                        EXPIRE,
+                        new Start(0),
+                        new Send(3),
+                        SETTLE,
+                        RESTART_BROKER),
+                Program.of(
+                        GRPC_JAVA,
+                        GRPC_PUSH,
+                        LAST,
+                        new Send(2),
+                        new Send(2),
+                        EXPIRE,
+                        new Start(0),
+                        new Send(3),
+                        SETTLE,
+                        RESTART_BROKER)));
+        programs.addAll(everyWayThrough(RESTART_BROKER, JAVA_4_9_7));
+        return new Batch(Topology.TWO_GROUPS_BEHIND_BALANCER, programs);
+    }
+
+    static Batch throughAnElection() {
+        return new Batch(Topology.ELECTED, everyWayThrough(ELECT, JAVA_5_5_0));
+    }
+
+    private static List<Program> everyWayThrough(Fault fault, Library remoting) {
+        return Stream.of(Way.values())
+                .filter(way -> way.isGrpc() || remoting.supports(way))
+                .map(way -> Program.of(
+                        way.isGrpc() ? GRPC_JAVA : remoting,
+                        way,
+                        LAST,
+                        new Start(0),
+                        new Start(2),
+                        new Send(2),
+                        SETTLE,
+                        fault,
+                        new SendToOneQueue(way.retries() ? FAILS_ONCE : GOOD)))
+                .toList();
+    }
+}

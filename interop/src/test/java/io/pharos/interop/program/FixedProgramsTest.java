@@ -1,0 +1,30 @@
+package io.pharos.interop.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.program.Cluster.Servers;
+import io.pharos.suite.internal.Tags;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Apache RocketMQ's clients get what the manual promises in {@link FixedPrograms}. */
+@Tag(Tags.INTEGRATION)
+class FixedProgramsTest {
+    static Stream<Batch> batches() {
+        return Stream.of(
+                FixedPrograms.afterAKill(), FixedPrograms.behindABalancer(), FixedPrograms.throughAnElection());
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("batches")
+    void noPromiseIsBroken(Batch batch) {
+        String lab = getClass().getSimpleName() + "-" + batch.topology();
+
+        assertThat(BatchRun.run(lab, new Servers(Lab.ownClasspath()), batch))
+                .filteredOn(result -> result.violation().isPresent())
+                .isEmpty();
+    }
+}

@@ -1,0 +1,135 @@
+package io.pharos.interop.program;
+
+import io.pharos.interop.program.Program.From;
+import io.pharos.interop.program.Step.Fault;
+import io.pharos.interop.program.Step.Outcome;
+import io.pharos.interop.program.Step.Reset;
+import io.pharos.interop.program.Step.Send;
+import io.pharos.interop.program.Step.SendToOneQueue;
+import io.pharos.interop.program.Step.Simple;
+import io.pharos.interop.program.Step.Start;
+import io.pharos.interop.program.Step.Stop;
+import io.pharos.interop.program.Step.Target;
+import io.pharos.interop.program.Step.Tool;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/** Makes a batch from a seed. Each program uses about half of the kinds of step, so that a few kinds meet often. */
+final class Generator {
+    private static final int MAX_FAULTS = 3;
+    private static final int MEMBERS = 3;
+
+    private final SplittableRandom random;
+    private final List<Library> libraries;
+
+    /** Each library costs two processes, so a batch has only one release of the client 5.x. */
+    Generator(long seed) {
+        random = new SplittableRandom(seed);
+        Library recent = random.nextInt(4) == 0 ? Library.JAVA_5_5_1 : Library.JAVA_5_5_0;
+        libraries = List.of(Library.JAVA_4_9_7, recent, Library.GRPC_JAVA, Library.GRPC_JAVA, Library.GRPC_NODE);
+    }
+
+    Batch batch(int size) {
+        Topology topology = pick(List.of(Topology.values()));
+        List<Fault> faults = faults(topology);
+        return new Batch(
+                topology, Stream.generate(() -> program(faults)).limit(size).toList());
+    }
+
+    private List<Fault> faults(Topology topology) {
+        List<Fault> faults = new ArrayList<>();
+        int groups = topology.groups();
+        for (int count = 1 + random.nextInt(MAX_FAULTS); faults.size() < count; ) {
+            List<Fault> possible = new ArrayList<>(List.of(
+                    Fault.RESTART_BROKER,
+                    Fault.RESTART_BROKER,
+                    Fault.KILL_BROKER,
+                    Fault.KILL_BROKER,
+                    Fault.REPLACE_BROKER,
+                    Fault.KILL_CONSUMERS,
+                    Fault.FREEZE_CONSUMERS));
+            possible.add(topology == Topology.ELECTED ? Fault.ELECT : groups == 1 ? Fault.ADD_GROUP : Fault.DRAIN);
+            Fault fault = pick(possible);
+            groups += fault == Fault.ADD_GROUP ? 1 : fault == Fault.DRAIN ? -1 : 0;
+            faults.add(fault);
+        }
+        return faults;
+    }
+
+    private Program program(List<Fault> faults) {
+        Way way = pick(List.of(Way.values()));
+        Library library =
+                pick(libraries.stream().filter(each -> each.supports(way)).toList());
+        From from = way.isGrpc() || random.nextBoolean() ? From.LAST : From.FIRST;
+        boolean isPortable = random.nextBoolean();
+        List<List<Step>> kinds = kinds(way).stream()
+                .filter(steps -> random.nextBoolean())
+                .filter(steps -> !isPortable || steps.stream().allMatch(Step::isPortable))
+                .toList();
+        List<Step> steps = new ArrayList<>();
+        if (random.nextInt(4) > 0) {
+            steps.add(new Send(2));
+            if (!isPortable && random.nextBoolean()) {
+                steps.addAll(List.of(new Send(2), Simple.EXPIRE));
+            }
+        }
+        // A topic whose other queues stay idle shows what the group's offsets do not say.
+        Step send = random.nextInt(3) == 0 ? new SendToOneQueue(Outcome.GOOD) : new Send(1 + random.nextInt(3));
+        for (Fault fault : faults) {
+            steps.addAll(round(kinds, send, steps.stream().noneMatch(Start.class::isInstance)));
+            steps.add(fault);
+        }
+        steps.addAll(round(kinds, send, false));
+        return new Program(library, way, from, steps);
+    }
+
+    private List<Step> round(List<List<Step>> kinds, Step send, boolean needsMember) {
+        List<Step> steps = new ArrayList<>();
+        if (needsMember && random.nextInt(5) > 0) {
+            steps.add(new Start(random.nextInt(2)));
+        }
+        for (int count = 2 + random.nextInt(4); count > 0; count--) {
+            int member = random.nextInt(MEMBERS);
+            steps.addAll(
+                    switch (random.nextInt(10)) {
+                        case 0, 1 -> List.of(send);
+                        case 2, 3 -> List.of(send, Simple.SETTLE);
+                        case 4 -> List.of(new Start(member));
+                        case 5 -> List.of(new Stop(member));
+                        case 6 -> List.of(new Stop(0), new Stop(1), new Stop(2), send, new Start(member));
+                        default -> kinds.isEmpty() ? List.of(send) : pick(kinds);
+                    });
+        }
+        return steps;
+    }
+
+    private List<List<Step>> kinds(Way way) {
+        List<List<Step>> kinds = new ArrayList<>(List.of(
+                List.of(new Reset(Tool.MQADMIN, pick(List.of(Target.values())))),
+                List.of(new Reset(Tool.PHAROS, pick(List.of(Target.values())))),
+                List.of(Simple.PURGE),
+                List.of(Simple.EXPIRE),
+                List.of(Simple.RECREATE),
+                List.of(Simple.ADD_QUEUE)));
+        if (way.seeks()) {
+            kinds.add(List.of(Simple.SEEK));
+        }
+        if (way.retries()) {
+            kinds.add(List.of(new SendToOneQueue(Outcome.FAILS_ONCE)));
+        }
+        if (way.blocks()) {
+            Step bad = new SendToOneQueue(Outcome.BAD);
+            kinds.add(List.of(bad, Simple.SETTLE, Simple.PURGE, new SendToOneQueue(Outcome.GOOD), Simple.SKIP));
+            kinds.add(List.of(bad, Simple.SETTLE, pick(List.of(Simple.PURGE, Simple.EXPIRE))));
+            kinds.add(List.of(bad, pick(List.of(Simple.SETTLE, Simple.ASK_DOCTOR)), Simple.SKIP));
+            kinds.add(List.of(bad));
+        }
+        return kinds;
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,87 @@
+package io.pharos.interop.program;
+
+import io.pharos.interop.peer.ApplicationHost;
+import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.PopPeers;
+import io.pharos.interop.peer.Release;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The processes of a batch's clients: two for each library, which start when they are first needed. Thread-safe. */
+final class Hosts {
+    /** The member that runs in the second process, which faults kill and freeze. */
+    static final int EXPOSED_MEMBER = 1;
+
+    /** Longer than a Pharos broker needs to remove an unresponsive consumer. */
+    private static final Duration FREEZE = Duration.ofSeconds(14);
+
+    private final Lab lab;
+    private final Cluster cluster;
+    private final PopPeers peers;
+    private final Consumer<List<String>> deliveries;
+    private final ApplicationHost operator;
+    private final Map<Key, ApplicationHost> hosts = new ConcurrentHashMap<>();
+    private CompletableFuture<Void> thawed = CompletableFuture.completedFuture(null);
+
+    private record Key(Library library, boolean isExposed) {}
+
+    Hosts(Lab lab, Cluster cluster, Consumer<List<String>> deliveries) throws IOException {
+        this.lab = lab;
+        this.cluster = cluster;
+        this.deliveries = deliveries;
+        peers = new PopPeers(lab);
+        operator = ApplicationHost.operator(lab, cluster.nameServer());
+    }
+
+    ApplicationHost operator() {
+        return operator;
+    }
+
+    ApplicationHost of(Library library, int member) {
+        return hosts.computeIfAbsent(new Key(library, member == EXPOSED_MEMBER), key -> start(library));
+    }
+
+    private ApplicationHost start(Library library) {
+        try {
+            return switch (library) {
+                case JAVA_4_9_7 -> ApplicationHost.remoting(lab, Release.V4_9_7, cluster.nameServer(), deliveries);
+                case JAVA_5_5_0 -> ApplicationHost.remoting(lab, Release.V5_5_0, cluster.nameServer(), deliveries);
+                case JAVA_5_5_1 -> ApplicationHost.remoting(lab, Release.V5_5_1, cluster.nameServer(), deliveries);
+                case GRPC_JAVA -> ApplicationHost.grpc(lab, cluster.grpcEndpoint(), deliveries);
+                case GRPC_NODE -> ApplicationHost.node(peers, cluster.grpcEndpoint(), deliveries);
+            };
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private List<ChildJvm> exposed() {
+        thawed.join();
+        return hosts.entrySet().stream()
+                .filter(host -> host.getKey().isExposed())
+                .map(host -> host.getValue().process())
+                .toList();
+    }
+
+    void kill() {
+        exposed().forEach(ChildJvm::kill);
+        hosts.keySet().removeIf(Key::isExposed);
+    }
+
+    /** Returns at once; the processes resume later. */
+    void freeze() {
+        List<ChildJvm> frozen = exposed();
+        frozen.forEach(ChildJvm::freeze);
+        thawed = CompletableFuture.runAsync(
+                () -> frozen.forEach(ChildJvm::thaw),
+                CompletableFuture.delayedExecutor(FREEZE.toMillis(), TimeUnit.MILLISECONDS));
+    }
+}

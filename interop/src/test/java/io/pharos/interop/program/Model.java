@@ -1,0 +1,296 @@
+package io.pharos.interop.program;
+
+import io.pharos.interop.program.Message.Queue;
+import io.pharos.interop.program.Program.From;
+import io.pharos.interop.program.Step.Outcome;
+import io.pharos.interop.program.Violation.Rule;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * What the manual promises an application. A <i>reader</i> is the group, or a member that keeps its own offsets. For each
+ * reader, a message is owed, allowed or forbidden. Steps race with deliveries, so a step that takes a message away leaves it
+ * allowed.
+ */
+final class Model {
+    private static final int GROUP = -1;
+
+    private final Way way;
+    private final From from;
+    private final Map<Integer, Message> messages = new TreeMap<>();
+    private final Map<Integer, Map<Integer, Claim>> readers = new HashMap<>();
+
+    /** The messages that a broker no longer has. */
+    private final Set<Integer> removed = new HashSet<>();
+
+    /** The queues whose first message is gone. In the others, a consumer that asks for the end may start at 0. */
+    private final Set<Queue> trimmed = new HashSet<>();
+
+    /** Where the queues ended that were lost or deleted. */
+    private final Map<Queue, Long> abandonedEnds = new HashMap<>();
+
+    private final List<Violation> violations = new ArrayList<>();
+    private Optional<Integer> resetTo = Optional.empty();
+    private boolean isDisturbed;
+    private int repeats;
+
+    private static final class Claim {
+        boolean isOwed;
+        boolean isAllowed;
+
+        /** Whether it is owed for the first time, so that no later message may overtake it. */
+        boolean isInOrder;
+
+        int successes;
+        int failures;
+    }
+
+    Model(Way way, From from) {
+        this.way = way;
+        this.from = from;
+    }
+
+    private int readerOf(int member) {
+        return way.keepsOwnOffsets() ? member : GROUP;
+    }
+
+    private Claim claim(int reader, Message message) {
+        return readers.computeIfAbsent(reader, absent -> new HashMap<>())
+                .computeIfAbsent(message.number(), absent -> new Claim());
+    }
+
+    private List<Message> stored() {
+        return messages.values().stream()
+                .filter(message -> !removed.contains(message.number()))
+                .toList();
+    }
+
+    void sent(Message message) {
+        messages.put(message.number(), message);
+        // A consumer that ignores redirects cannot be told that its offset belongs to another history.
+        boolean isReachable =
+                way != Way.PULL_RANGES || message.offset() >= abandonedEnds.getOrDefault(message.queue(), 0L);
+        for (int reader : readers.keySet()) {
+            Claim claim = claim(reader, message);
+            claim.isAllowed = true;
+            claim.isOwed = message.isCertain() && isReachable;
+            claim.isInOrder = true;
+        }
+    }
+
+    boolean hasStarted(int member) {
+        return readers.containsKey(readerOf(member));
+    }
+
+    void started(int member) {
+        int reader = readerOf(member);
+        if (readers.putIfAbsent(reader, new HashMap<>()) != null) {
+            isDisturbed = true;
+            return;
+        }
+        for (Message message : stored()) {
+            Claim claim = claim(reader, message);
+            claim.isOwed = from == From.FIRST && message.isCertain() && message.number() >= resetTo.orElse(0);
+            claim.isInOrder = true;
+            claim.isAllowed = from == From.FIRST || resetTo.isPresent() || mayStartBefore(message);
+        }
+    }
+
+    /** As in Apache RocketMQ, the end of a queue means its first message if it still has that. A pop gets the last one. */
+    private boolean mayStartBefore(Message message) {
+        return !trimmed.contains(message.queue())
+                || message.queue().equals(Queue.UNKNOWN)
+                || (way.pops() && later(message).isEmpty());
+    }
+
+    private List<Message> later(Message message) {
+        return stored().stream()
+                .filter(other -> other.queue().equals(message.queue()) && other.number() > message.number())
+                .toList();
+    }
+
+    void delivered(int member, int number, boolean success) {
+        Message message = messages.get(number);
+        if (message == null) {
+            // Its send has not returned yet, and the next replay will have it.
+            return;
+        }
+        int reader = readerOf(member);
+        Claim claim = claim(reader, message);
+        boolean isRepeat = claim.successes > 0 && !claim.isOwed;
+        if (!claim.isAllowed || (isRepeat && !isDisturbed && message.outcome() == Outcome.GOOD)) {
+            violations.add(new Violation(
+                    claim.successes == 0 ? Rule.BEFORE_START : Rule.REPEATED, "member " + member + " got " + message));
+        }
+        if (way.isOrdered() && claim.isOwed) {
+            overtaken(reader, message)
+                    .ifPresent(earlier -> violations.add(new Violation(
+                            Rule.OUT_OF_ORDER, "member " + member + " got " + message + " before " + earlier)));
+        }
+        repeats += isRepeat ? 1 : 0;
+        claim.isOwed &= !success;
+        claim.successes += success ? 1 : 0;
+        claim.failures += success ? 0 : 1;
+    }
+
+    private Optional<Message> overtaken(int reader, Message message) {
+        return messages.values().stream()
+                .filter(earlier ->
+                        earlier.number() < message.number() && earlier.queue().equals(message.queue()))
+                .filter(earlier -> claim(reader, earlier).isOwed && claim(reader, earlier).isInOrder)
+                .findFirst();
+    }
+
+    /** From now on, a message may be repeated until it is committed. */
+    void disturbed() {
+        isDisturbed = true;
+    }
+
+    /** The offsets of the member's reader are stored, so what it has processed must not come again. */
+    void committed(int member) {
+        readers.get(readerOf(member)).forEach((number, claim) -> {
+            // The retry of a failed message has no offset in the topic.
+            claim.isAllowed &= claim.isOwed || claim.successes == 0 || claim.failures > 0;
+        });
+    }
+
+    /** A crash may have lost the latest commits. */
+    void commitsLost(int member) {
+        isDisturbed = true;
+        readers.getOrDefault(readerOf(member), Map.of())
+                .values()
+                .forEach(claim -> claim.isAllowed |= claim.successes > 0);
+    }
+
+    /** An operator moves the group to a message. A member that keeps its own offsets may follow that or not. */
+    void reset(int first) {
+        resetTo = Optional.of(first);
+        if (way.keepsOwnOffsets()) {
+            readers.keySet().forEach(reader -> move(reader, first, false));
+        } else {
+            move(GROUP, first, true);
+        }
+    }
+
+    void seekedToOldest(int member) {
+        move(readerOf(member), 0, true);
+    }
+
+    private void move(int reader, int first, boolean isBinding) {
+        isDisturbed = true;
+        readers.putIfAbsent(reader, new HashMap<>());
+        for (Message message : stored()) {
+            Claim claim = claim(reader, message);
+            boolean isAhead = message.number() >= first;
+            claim.isInOrder &= claim.isOwed;
+            claim.isOwed = isAhead && (claim.isOwed || (isBinding && message.isCertain()));
+            claim.isAllowed |= isAhead;
+        }
+    }
+
+    /** The messages before a number expire. */
+    void expired(int end) {
+        stored().stream().filter(message -> message.number() < end).forEach(message -> trimmed.add(message.queue()));
+        remove(message -> message.number() < end, true);
+    }
+
+    /**
+     * These broker groups have lost the topic's messages and the group's offsets, and count from 0 again.
+     *
+     * @param isNewGroup whether the group starts as a new one would, because nothing of it is left
+     */
+    void lost(List<String> brokers, boolean isNewGroup) {
+        for (Message message : messages.values()) {
+            if (message.queue().mayBeOn(brokers)) {
+                abandonedEnds.merge(message.queue(), message.offset() + 1, Math::max);
+                trimmed.remove(message.queue());
+            }
+        }
+        remove(message -> message.queue().mayBeOn(brokers), true);
+        if (isNewGroup) {
+            readers.remove(GROUP);
+        }
+    }
+
+    /** A drained broker group is gone. What it owed is still owed, but a reset cannot bring its messages back. */
+    void retired(String broker) {
+        remove(message -> message.queue().mayBeOn(List.of(broker)), false);
+    }
+
+    private void remove(Predicate<Message> which, boolean cancelsDebt) {
+        isDisturbed = true;
+        for (Message message : stored().stream().filter(which).toList()) {
+            if (!message.queue().equals(Queue.UNKNOWN) || cancelsDebt) {
+                removed.add(message.number());
+            }
+            if (cancelsDebt) {
+                readers.keySet().forEach(reader -> claim(reader, message).isOwed = false);
+            }
+        }
+    }
+
+    /** An operator has made a message a dead letter. */
+    void skipped(Message message) {
+        isDisturbed = true;
+        claim(GROUP, message).isOwed = false;
+    }
+
+    /** The owed message that always fails and holds up its queue. */
+    Optional<Message> blocker() {
+        return readers.containsKey(GROUP)
+                ? stored().stream()
+                        .filter(message -> message.outcome() == Outcome.BAD && claim(GROUP, message).isOwed)
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    /** The message at an offset of a queue. */
+    Optional<Message> at(Queue queue, long offset) {
+        return stored().stream()
+                .filter(message -> message.queue().equals(queue) && message.offset() == offset)
+                .findFirst();
+    }
+
+    /** What a running member can expect to get now: all that is owed, up to the first attempt at a blocking message. */
+    List<Message> awaited(int member) {
+        int reader = readerOf(member);
+        Optional<Message> blocker = blocker();
+        return messages.values().stream()
+                .filter(message -> claim(reader, message).isOwed)
+                .filter(message -> blocker.isEmpty()
+                        || !message.queue().equals(blocker.get().queue())
+                        || message.number() < blocker.get().number()
+                        || (message.equals(blocker.get()) && claim(reader, message).failures == 0))
+                .toList();
+    }
+
+    /** Whether the member's reader has processed a later message of the same queue. */
+    boolean hasPassed(int member, Message message) {
+        return later(message).stream().anyMatch(other -> claim(readerOf(member), other).successes > 0);
+    }
+
+    /** The queues from which the group has processed a stored message. */
+    Set<Queue> queuesRead() {
+        Set<Queue> queues = new HashSet<>();
+        stored().stream()
+                .filter(message -> claim(GROUP, message).successes > 0)
+                .forEach(message -> queues.add(message.queue()));
+        return queues;
+    }
+
+    List<Violation> violations() {
+        return violations;
+    }
+
+    /** The deliveries of messages that were already processed and not owed again. */
+    int repeats() {
+        return repeats;
+    }
+}

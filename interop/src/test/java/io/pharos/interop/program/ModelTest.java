@@ -1,0 +1,87 @@
+package io.pharos.interop.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.interop.program.Message.Queue;
+import io.pharos.interop.program.Program.From;
+import io.pharos.interop.program.Step.Outcome;
+import io.pharos.interop.program.Violation.Rule;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The model rejects each kind of wrong delivery, so that a passing program means something. */
+class ModelTest {
+    private static Model withMessages(Way way, From from, Outcome... outcomes) {
+        Model model = new Model(way, from);
+        for (int number = 0; number < outcomes.length; number++) {
+            model.sent(new Message(number, outcomes[number], new Queue("a", 0), number, true));
+        }
+        return model;
+    }
+
+    private static List<Rule> broken(Model model) {
+        return model.violations().stream().map(Violation::rule).toList();
+    }
+
+    @Test
+    void overtakenMessageIsOutOfOrderAndStaysOwed() {
+        Model model = withMessages(Way.ORDERLY, From.FIRST, Outcome.GOOD, Outcome.GOOD);
+        model.started(0);
+
+        model.delivered(0, 1, true);
+
+        assertThat(broken(model)).containsExactly(Rule.OUT_OF_ORDER);
+        assertThat(model.awaited(0)).extracting(Message::number).containsExactly(0);
+    }
+
+    @Test
+    void consumerThatStartsAtTheEndOfATrimmedQueueGetsNothingOlder() {
+        Model model = withMessages(Way.LITE_PULL, From.LAST, Outcome.GOOD, Outcome.GOOD);
+        model.expired(1);
+        model.started(0);
+
+        model.delivered(0, 1, true);
+
+        assertThat(broken(model)).containsExactly(Rule.BEFORE_START);
+    }
+
+    @Test
+    void aDisturbanceExplainsARepeatOnlyUntilTheCommit() {
+        Model model = withMessages(Way.PUSH, From.FIRST, Outcome.GOOD);
+        model.started(0);
+        model.started(1);
+        model.delivered(0, 0, true);
+        model.delivered(1, 0, true);
+        assertThat(broken(model)).isEmpty();
+
+        model.committed(0);
+        model.delivered(1, 0, true);
+
+        assertThat(broken(model)).containsExactly(Rule.REPEATED);
+        assertThat(model.repeats()).isEqualTo(2);
+    }
+
+    @Test
+    void eachBroadcastingMemberIsOwedEveryMessage() {
+        Model model = withMessages(Way.BROADCAST, From.FIRST, Outcome.GOOD);
+        model.started(0);
+        model.started(1);
+
+        model.delivered(0, 0, true);
+
+        assertThat(model.awaited(0)).isEmpty();
+        assertThat(model.awaited(1)).hasSize(1);
+    }
+
+    @Test
+    void messagesAfterABadOneAreAwaitedOnceItHasExpired() {
+        Model model = withMessages(Way.ORDERLY, From.FIRST, Outcome.BAD, Outcome.GOOD);
+        model.started(0);
+        model.delivered(0, 0, false);
+        assertThat(model.awaited(0)).isEmpty();
+
+        model.expired(1);
+
+        assertThat(model.awaited(0)).extracting(Message::number).containsExactly(1);
+    }
+}

@@ -1,0 +1,308 @@
+package io.pharos.interop.program;
+
+import io.pharos.app.InProcessCommand;
+import io.pharos.interop.program.Message.Queue;
+import io.pharos.interop.program.Program.From;
+import io.pharos.interop.program.Step.Fault;
+import io.pharos.interop.program.Step.Outcome;
+import io.pharos.interop.program.Step.Simple;
+import io.pharos.interop.program.Step.Target;
+import io.pharos.interop.program.Step.Tool;
+import io.pharos.interop.program.Traffic.Mark;
+import io.pharos.interop.program.Violation.Rule;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs the steps of one program. Its topic and its group have its name. One thread uses it at a time. */
+final class ProgramRun {
+    private static final Pattern SKIPPED_OFFSET = Pattern.compile("offset (\\d+) skipped");
+
+    private final String name;
+    private final Program program;
+    private final Way way;
+    private final Cluster cluster;
+    private final Hosts hosts;
+    private final History history;
+    private final Traffic traffic;
+    private final Observer observer;
+    private final SortedSet<Integer> running = new TreeSet<>();
+
+    /** Whether the consumers may not have followed a move yet. A new message in each queue shows that they have. */
+    private boolean isMoving;
+
+    private Optional<Violation> violation = Optional.empty();
+
+    ProgramRun(String name, Program program, Cluster cluster, Hosts hosts) {
+        this.name = name;
+        this.program = program;
+        this.cluster = cluster;
+        this.hosts = hosts;
+        way = program.way();
+        history = new History(program);
+        traffic = new Traffic(name, program, cluster, hosts, history);
+        observer = new Observer(name, way, cluster, hosts, history);
+    }
+
+    /** Thread-safe. */
+    void delivered(int member, long nanos, int number, boolean success) {
+        history.add(
+                nanos,
+                "member " + member + (success ? " processed " : " failed ") + number,
+                model -> model.delivered(member, number, success));
+    }
+
+    Result result() {
+        Model model = history.model();
+        return new Result(
+                name, program, model.violations().stream().findFirst().or(() -> violation), model.repeats(), history);
+    }
+
+    /** Does something, unless the program has already failed. */
+    void attempt(String what, Runnable action) {
+        if (result().violation().isEmpty()) {
+            history.add("--- " + what, model -> {});
+            try {
+                action.run();
+            } catch (Observer.Failure failure) {
+                violation = Optional.of(failure.violation());
+            } catch (RuntimeException failure) {
+                violation = Optional.of(new Violation(Rule.STEP_FAILED, what + ": " + failure));
+            }
+        }
+    }
+
+    void begin() {
+        attempt("begin", traffic::declare);
+    }
+
+    void run(Step step) {
+        attempt(step.toString(), () -> {
+            if (step instanceof Step.Send send) {
+                traffic.sendToAll(send.count());
+            } else if (step instanceof Step.SendToOneQueue send) {
+                // A bad message that the group may get or not would leave open whether it is blocked.
+                boolean isKnown = send.first() != Outcome.BAD
+                        || program.from() == From.FIRST
+                        || history.model().hasStarted(0);
+                traffic.sendToFirstQueue(isKnown ? send.first() : Outcome.GOOD);
+            } else if (step instanceof Step.Start start) {
+                start(start.member());
+            } else if (step instanceof Step.Stop stop) {
+                stop(stop.member());
+            } else if (step instanceof Step.Reset reset) {
+                reset(reset.tool(), reset.to());
+            } else {
+                run((Simple) step);
+            }
+        });
+    }
+
+    private void run(Simple step) {
+        switch (step) {
+            case SETTLE -> settle();
+            case SEEK -> running.forEach(this::seek);
+            case PURGE -> purge(traffic.end());
+            case EXPIRE -> purge(traffic.lastSend());
+            case SKIP -> skip();
+            case RECREATE -> recreate();
+            case ADD_QUEUE -> {
+                history.add("a queue is added", Model::disturbed);
+                observer.expectDelay();
+                traffic.addQueue();
+            }
+            case ASK_DOCTOR -> {
+                settle();
+                history.model().blocker().filter(any -> !running.isEmpty()).ifPresent(observer::awaitDiagnosis);
+            }
+        }
+    }
+
+    private void start(int member) {
+        if (running.contains(member) || (way == Way.LITE_ASSIGNED && !running.isEmpty())) {
+            return;
+        }
+        boolean isFirst = !history.model().hasStarted(member);
+        int queues = way == Way.POP ? cluster.groups().size() : traffic.queues().size();
+        history.add("member " + member + " starts", model -> model.started(member));
+        running.add(member);
+        hosts.of(program.library(), member).run("start", name, member, way, program.from(), isFirst ? queues : 0);
+    }
+
+    private void stop(int member) {
+        if (running.remove(member)) {
+            history.add("member " + member + " stops", Model::disturbed);
+            if (way.pops() || way == Way.ORDERLY) {
+                observer.expectDelay();
+            }
+            hosts.of(program.library(), member).run("stop", name, member);
+        }
+    }
+
+    private void seek(int member) {
+        history.add("member " + member + " seeks", model -> model.seekedToOldest(member));
+        isMoving = true;
+        hosts.of(program.library(), member).run("seek", name, member);
+    }
+
+    private void reset(Tool tool, Target target) {
+        Mark mark = switch (target) {
+            case EARLIEST -> new Mark(0, 0);
+            case LAST_SEND -> traffic.lastSend();
+            case LATEST -> traffic.end();
+        };
+        history.add("the group is reset to " + mark.number(), model -> model.reset(mark.number()));
+        isMoving = true;
+        observer.expectDelay();
+        if (tool == Tool.MQADMIN || cluster.isApache()) {
+            hosts.operator().run("reset", name, mark.millis());
+            return;
+        }
+        String line = "group reset " + name + " --topic " + name + " --yes --to " + Instant.ofEpochMilli(mark.millis());
+        InProcessCommand command = cluster.pharos(line);
+        // The command refuses a group that it sees broadcasting.
+        if (command.exitCode() != 0
+                && !(way == Way.BROADCAST && command.output().contains("broadcast"))) {
+            throw new IllegalStateException(command.output());
+        }
+    }
+
+    private void purge(Mark end) {
+        history.add("the messages before " + end.number() + " expire", model -> model.expired(end.number()));
+        observer.expectDelay();
+        cluster.mustRun("topic purge " + name + " --yes --before " + Instant.ofEpochMilli(end.millis()));
+    }
+
+    /** An operator runs this for a queue that seems blocked, which it need not be. */
+    private void skip() {
+        if (running.isEmpty()) {
+            return;
+        }
+        Queue queue = traffic.queues().get(0);
+        if (history.model().blocker().isPresent()) {
+            settle();
+        } else {
+            observer.pause();
+        }
+        observer.awaitCommitsBefore(history.model().blocker());
+        Optional<Message> blocker = history.model().blocker();
+        blocker.ifPresent(message -> history.add("skipping " + message, model -> model.skipped(message)));
+        observer.expectDelay();
+        InProcessCommand command = cluster.pharos("group skip " + name + " --topic " + name + " --broker "
+                + queue.broker() + " --queue " + queue.id() + " --yes");
+        Matcher skipped = SKIPPED_OFFSET.matcher(command.output());
+        if (skipped.find()) {
+            Optional<Message> taken = history.model().at(queue, Long.parseLong(skipped.group(1)));
+            if (taken.isEmpty() || taken.get().outcome() == Outcome.GOOD) {
+                throw new Observer.Failure(Rule.GOOD_MESSAGE_SKIPPED, command.output());
+            }
+            history.add("skipped " + taken.get(), model -> model.skipped(taken.get()));
+        } else if (blocker.isPresent()) {
+            throw new IllegalStateException(command.output());
+        }
+    }
+
+    private void recreate() {
+        lose(cluster.groups());
+        if (cluster.isApache()) {
+            hosts.operator().run("deleteTopic", name);
+        } else {
+            cluster.mustRun("topic delete " + name + " --yes");
+        }
+        traffic.declare();
+    }
+
+    private void lose(List<String> brokers) {
+        boolean isNewGroup = running.isEmpty() && brokers.containsAll(cluster.groups());
+        history.add("the messages on " + brokers + " are lost", model -> model.lost(brokers, isNewGroup));
+        isMoving = true;
+        observer.expectDelay();
+    }
+
+    private void settle() {
+        if (running.isEmpty()) {
+            return;
+        }
+        if (isMoving) {
+            traffic.sendToAll(1);
+        }
+        isMoving = false;
+        observer.awaitDeliveries(running);
+        observer.noteCommits(running);
+    }
+
+    /** Starts a member for each reader that has none, and skips what blocks the group. */
+    private void consumeEverything() {
+        for (int member = 0; member < 3 && way.keepsOwnOffsets(); member++) {
+            if (history.model().hasStarted(member)) {
+                start(member);
+            }
+        }
+        if (running.isEmpty()) {
+            start(0);
+        }
+        while (history.model().blocker().isPresent()) {
+            skip();
+        }
+    }
+
+    /** Runs before a fault, while the other programs still run their steps. */
+    void prepareFor(Fault fault) {
+        attempt("before " + fault, () -> {
+            if (fault == Fault.DRAIN) {
+                consumeEverything();
+                traffic.sendToAll(1);
+                // A drain cannot see consumers that keep their own offsets.
+                if (way.keepsOwnOffsets()) {
+                    settle();
+                }
+            }
+        });
+    }
+
+    /** Tells the model of a fault that is about to happen. */
+    void expect(Fault fault) {
+        String broker = cluster.lastGroup();
+        history.add("--- " + fault, Model::disturbed);
+        observer.expectDelay();
+        boolean losesCommits = switch (fault) {
+            case KILL_BROKER, REPLACE_BROKER -> !way.keepsOwnOffsets();
+            case KILL_CONSUMERS -> running.remove(Hosts.EXPOSED_MEMBER) && way == Way.BROADCAST;
+            default -> false;
+        };
+        if (losesCommits) {
+            history.add("commits may be lost", model -> model.commitsLost(Hosts.EXPOSED_MEMBER));
+        }
+        if (fault == Fault.REPLACE_BROKER && cluster.losesReplacedStore()) {
+            lose(List.of(broker));
+        } else if (fault == Fault.DRAIN) {
+            history.add(broker + " is drained", model -> model.retired(broker));
+        } else if (fault == Fault.FREEZE_CONSUMERS && running.contains(Hosts.EXPOSED_MEMBER)) {
+            observer.distrustCommits();
+        }
+    }
+
+    void recoverFrom(Fault fault) {
+        if (fault == Fault.REPLACE_BROKER || fault == Fault.ADD_GROUP) {
+            attempt("after " + fault, traffic::declare);
+        }
+    }
+
+    /** The liveness phase: a new message in each queue reaches the running consumers, with all that they are still owed. */
+    void finish() {
+        attempt("finish", () -> {
+            consumeEverything();
+            isMoving = true;
+            settle();
+        });
+    }
+
+    /** Checks {@code doctor}'s output from the end of the batch. */
+    void checkDiagnosis(String doctor) {
+        attempt("doctor", () -> observer.requireNoFinding(doctor));
+    }
+}

@@ -1,0 +1,122 @@
+package io.pharos.interop.program;
+
+/**
+ * One step of a program. It depends on no response, and a run leaves it out where it is impossible, so that any step can
+ * be removed. {@code toString} gives the Java source for {@link FixedPrograms}.
+ */
+sealed interface Step {
+    /** Whether Apache RocketMQ's servers and tools can do it too. */
+    default boolean isPortable() {
+        return true;
+    }
+
+    /** What the application makes of a message. */
+    enum Outcome {
+        GOOD,
+        FAILS_ONCE,
+        BAD
+    }
+
+    /** Whose requests an operator sends. */
+    enum Tool {
+        PHAROS,
+        MQADMIN
+    }
+
+    /** A position in the topic. */
+    enum Target {
+        EARLIEST,
+        /** The first message of the latest send. */
+        LAST_SEND,
+        LATEST
+    }
+
+    /** Sends this many good messages to each queue. */
+    record Send(int count) implements Step {
+        @Override
+        public String toString() {
+            return "new Send(" + count + ")";
+        }
+    }
+
+    /** Sends a message with this outcome to the first queue, and two good ones after it. */
+    record SendToOneQueue(Outcome first) implements Step {
+        @Override
+        public boolean isPortable() {
+            return first != Outcome.BAD;
+        }
+
+        @Override
+        public String toString() {
+            return "new SendToOneQueue(" + first + ")";
+        }
+    }
+
+    /** Starts a member. Member 1 runs in the process that {@link Fault}s kill and freeze. */
+    record Start(int member) implements Step {
+        @Override
+        public String toString() {
+            return "new Start(" + member + ")";
+        }
+    }
+
+    record Stop(int member) implements Step {
+        @Override
+        public String toString() {
+            return "new Stop(" + member + ")";
+        }
+    }
+
+    record Reset(Tool tool, Target to) implements Step {
+        @Override
+        public String toString() {
+            return "new Reset(" + tool + ", " + to + ")";
+        }
+    }
+
+    /** The steps without parameters. */
+    enum Simple implements Step {
+        /** Waits until the running members have all that they are owed. */
+        SETTLE,
+        /** The running members go back to the oldest messages. */
+        SEEK,
+        /** Removes all messages. */
+        PURGE,
+        /** Removes the messages before the latest send. */
+        EXPIRE,
+        /** Runs {@code group skip} for the first queue. */
+        SKIP,
+        /** Deletes the topic, and creates it again. */
+        RECREATE,
+        /** Adds a queue on each broker group. */
+        ADD_QUEUE,
+        /** Waits until {@code doctor} names the message that blocks the group. */
+        ASK_DOCTOR;
+
+        @Override
+        public boolean isPortable() {
+            return this != PURGE && this != EXPIRE && this != SKIP && this != ASK_DOCTOR;
+        }
+    }
+
+    /** A step that hits all programs of a batch. They wait for each other, and it happens once. */
+    enum Fault implements Step {
+        /** Stops the master of the last broker group cleanly, and starts it. */
+        RESTART_BROKER,
+        KILL_BROKER,
+        /** Kills that master, and starts it with an empty directory. */
+        REPLACE_BROKER,
+        ELECT,
+        ADD_GROUP,
+        /** Drains and removes the last broker group. */
+        DRAIN,
+        KILL_CONSUMERS,
+        /** Freezes the process until the brokers have removed its consumers. The programs go on meanwhile. */
+        FREEZE_CONSUMERS;
+
+        @Override
+        public boolean isPortable() {
+            return this != ELECT && this != DRAIN;
+        }
+    }
+}
