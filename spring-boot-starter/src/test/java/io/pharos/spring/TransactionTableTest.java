@@ -11,6 +11,7 @@ import io.pharos.client.producer.JdbcTransactionChecker;
 import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.client.producer.TransactionChecker.Outcome;
+import io.pharos.junit.PharosExtension;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +50,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** TransactionTableDatabasesTest in the module interop has lost connections and kills, on MySQL and PostgreSQL. */
 class TransactionTableTest extends StarterFixture {
+    private static final String DISCARDED = "TRANS_CHECK_MAX_TIME_TOPIC";
+
     private final DataSource database = new DriverManagerDataSource("jdbc:h2:mem:" + group + ";DB_CLOSE_DELAY=-1");
     private final JdbcTemplate sql = new JdbcTemplate(database);
     private final TransactionTemplate transactions =
@@ -86,6 +90,37 @@ class TransactionTableTest extends StarterFixture {
             });
             assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("committed");
         });
+    }
+
+    @Test
+    void committedOrderGetsItsMessageAlthoughTheDatabaseIsDownForAllChecks() {
+        PharosExtension servers =
+                new PharosExtension().withSetting("transactionCheckMax", "2").withTopic(topic);
+        ApplicationContextRunner instance = checkout.withPropertyValues("pharos.name-server=" + servers.nameServer());
+        try {
+            instance.run(crashed -> transactions.executeWithoutResult(
+                    status -> crashed.getBean(Producer.class).begin(Message.of(topic, "committed"))));
+            instance.run(survivor -> {
+                sql.execute("ALTER TABLE outcomes RENAME TO unreachable");
+                List<String> arrived = new CopyOnWriteArrayList<>();
+                servers.client()
+                        .consumer(group)
+                        .subscribe(topic)
+                        .subscribe(DISCARDED)
+                        .allowMissingTopics()
+                        .listen(message -> arrived.add(message.topic()));
+                await().until(() -> {
+                    servers.advance(Duration.ofSeconds(10));
+                    return arrived.contains(DISCARDED);
+                });
+
+                sql.execute("ALTER TABLE unreachable RENAME TO outcomes");
+
+                await().until(() -> arrived.contains(topic));
+            });
+        } finally {
+            servers.stop();
+        }
     }
 
     @Test

@@ -10,9 +10,12 @@ import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.TransactionChecker.Outcome;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.MessageProperties;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -38,6 +41,7 @@ final class Decisions {
     private static final Duration MAX_REPEAT_TIME = Duration.ofDays(3);
 
     private static final int MAX_REPEATING = 10_000;
+    private static final int MAX_ADOPTED_BYTES = 32 << 20;
     private static final Duration FIRST_DELAY = Duration.ofMillis(50);
     private static final Duration MAX_REQUEST_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_CHECK_DELAY = Duration.ofSeconds(10);
@@ -46,6 +50,11 @@ final class Decisions {
     private final TransactionChecks checks;
     private final CommitOrder order = new CommitOrder();
     private final Semaphore repeating = new Semaphore(MAX_REPEATING);
+    private final Semaphore adoptedBytes = new Semaphore(MAX_ADOPTED_BYTES);
+
+    /** Only the thread of the checks adds to it. */
+    private final Set<String> adopted = ConcurrentHashMap.newKeySet();
+
     private final LogLimiter warnings;
     private volatile boolean closed;
 
@@ -58,6 +67,25 @@ final class Decisions {
     /** {@code request} sends a commit or a rollback once. */
     Pending open(String id, Message message, Function<Boolean, CompletableFuture<?>> request) {
         return new Pending(id, CommitOrder.Key.of(message), request);
+    }
+
+    /**
+     * Keeps asking about a transaction whose check has thrown. Its database may stay down for longer than the broker checks,
+     * and its own producer may be gone.
+     */
+    void adopt(ReceivedMessage half, Function<Boolean, CompletableFuture<?>> request) {
+        String id = half.messageId();
+        int bytes = half.storedBody().remaining() + MessageProperties.MAX_BYTES;
+        if (adopted.contains(id) || !adoptedBytes.tryAcquire(bytes)) {
+            return;
+        }
+        adopted.add(id);
+        Pending pending = new Pending(id, null, request);
+        var unused = pending.finished.thenRun(() -> {
+            adopted.remove(id);
+            adoptedBytes.release(bytes);
+        });
+        pending.repeat(MAX_REQUEST_DELAY, () -> pending.check(() -> half, pending.queueUp(), MAX_REQUEST_DELAY));
     }
 
     /** Waits until an ordinary send of the message would overtake no commit. */
@@ -111,7 +139,7 @@ final class Decisions {
 
         /** Null for a message without an ordering key. */
         synchronized CommitOrder.@Nullable Turn takeTurn() {
-            if (key != null && turn == null) {
+            if (key != null && turn == null && !closed) {
                 CommitOrder.Turn taken = order.takeTurn(key);
                 turn = taken;
                 Scheduler.Cancellation limit = context.scheduler().schedule(MAX_TURN_TIME, () -> {

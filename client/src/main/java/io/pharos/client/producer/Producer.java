@@ -91,8 +91,8 @@ public final class Producer implements AutoCloseable {
         requests = new Requests(context.scheduler(), clientId);
         RequestTable.Builder handlers = RequestTable.builder();
         requests.enter(handlers);
-        if (checks != null) {
-            checks.enter(handlers, this::rpc);
+        if (checks != null && decisions != null) {
+            checks.enter(handlers, this::rpc, decisions::adopt);
         }
         rpc = context.network().open("pharos-producer", handlers.build(), this::disconnected);
         checkedTopics.forEach(this::track);

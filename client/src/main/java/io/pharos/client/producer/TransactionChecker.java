@@ -20,7 +20,10 @@ public interface TransactionChecker {
         UNKNOWN
     }
 
-    /** Returns the outcome. An exception counts as {@link Outcome#UNKNOWN}. The message id is the transaction's id. */
+    /**
+     * Returns the outcome. The message id is the transaction's id. An exception counts as {@link Outcome#UNKNOWN}, and the
+     * producer then asks again by itself, even after the broker has given up.
+     */
     Outcome check(ReceivedMessage message);
 
     /**

@@ -57,6 +57,12 @@ final class TransactionChecks {
     private final LogLimiter noise;
     private final ThreadPoolExecutor thread;
 
+    /** Gets the transactions whose check has thrown. */
+    interface FailedChecks {
+        /** {@code request} sends a commit or a rollback once. */
+        void accept(ReceivedMessage half, Function<Boolean, CompletableFuture<?>> request);
+    }
+
     TransactionChecks(
             ClientContext context, String group, TransactionChecker checker, Masters masters, Observer observer) {
         this.observer = observer;
@@ -74,9 +80,9 @@ final class TransactionChecks {
     }
 
     /** Registers the handler, which responds over the producer's connections. */
-    void enter(RequestTable.Builder table, Supplier<Rpc> rpc) {
+    void enter(RequestTable.Builder table, Supplier<Rpc> rpc, FailedChecks onFailedCheck) {
         table.on(thread, CheckTransactionState.SPEC, Handler.answering((request, exchange) -> {
-            check(request, exchange.connection().peer(), rpc.get());
+            check(request, exchange.connection().peer(), rpc.get(), onFailedCheck);
             return Reply.OK;
         }));
     }
@@ -90,10 +96,10 @@ final class TransactionChecks {
         return checker.beginning(message);
     }
 
-    /** Asks the checker about an own transaction whose local transaction has ended. The future never fails. */
+    /** Asks the checker about a transaction that is not running in this process. The future never fails. */
     CompletableFuture<TransactionChecker.Outcome> ask(Supplier<ReceivedMessage> half) {
         try {
-            return CompletableFuture.supplyAsync(() -> outcomeOrUnknown(half.get(), this::checkerOutcome), thread);
+            return CompletableFuture.supplyAsync(() -> outcomeOrUnknown(half.get()), thread);
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.completedFuture(TransactionChecker.Outcome.UNKNOWN);
         }
@@ -144,17 +150,16 @@ final class TransactionChecks {
         return Objects.requireNonNull(checker.check(message), "the checker returned null");
     }
 
-    private TransactionChecker.Outcome outcomeOrUnknown(
-            ReceivedMessage message, Function<ReceivedMessage, TransactionChecker.Outcome> source) {
+    private TransactionChecker.Outcome outcomeOrUnknown(ReceivedMessage message) {
         try {
-            return source.apply(message);
+            return checkerOutcome(message);
         } catch (RuntimeException | Error failure) {
             failed(message.messageId(), failure);
             return TransactionChecker.Outcome.UNKNOWN;
         }
     }
 
-    private void check(CheckTransactionState request, String peer, Rpc rpc) {
+    private void check(CheckTransactionState request, String peer, Rpc rpc, FailedChecks onFailedCheck) {
         MessageRecord view = MessageRecord.at(
                 request.body(), request.body().position(), request.body().limit());
         if (view == null || !group.equals(MessageProperties.get(view.properties(), MessageProperties.PRODUCER_GROUP))) {
@@ -163,31 +168,38 @@ final class TransactionChecks {
         String broker = Objects.requireNonNullElse(request.brokerName(), peer);
         ReceivedMessage message = RecordMessages.of(
                 view.copy(), new MessageQueue(context.namespace().unwrap(view.topic()), broker, view.queueId()));
-        TransactionChecker.Outcome outcome = outcomeOrUnknown(message, this::outcomeOf);
+        String id = message.messageId();
+        String topic = view.topic();
+        // Without the request, whose body is a view of a network buffer.
+        long queueOffset = request.queueOffset();
+        long physicalOffset = request.physicalOffset();
+        Function<Boolean, CompletableFuture<?>> end = commit -> rpc.callChecked(
+                        masters.known(topic, broker).orElse(peer),
+                        new EndTransaction(
+                                topic,
+                                group,
+                                queueOffset,
+                                physicalOffset,
+                                commit ? SysFlag.COMMIT : SysFlag.ROLLBACK,
+                                true,
+                                id),
+                        context.requestTimeout())
+                .thenRun(() -> observer.transactionEnded(group, message.topic(), id, peer, commit, true));
+        TransactionChecker.Outcome outcome;
+        try {
+            outcome = outcomeOf(message);
+        } catch (RuntimeException failure) {
+            failed(id, failure);
+            if (!openedNanos.containsKey(id)) {
+                onFailedCheck.accept(message, end);
+            }
+            return;
+        }
         if (outcome != TransactionChecker.Outcome.UNKNOWN) {
-            EndTransaction end = new EndTransaction(
-                    view.topic(),
-                    group,
-                    request.queueOffset(),
-                    request.physicalOffset(),
-                    outcome == TransactionChecker.Outcome.COMMIT ? SysFlag.COMMIT : SysFlag.ROLLBACK,
-                    true,
-                    message.messageId());
-            CompletableFuture<?> unused = rpc.callChecked(
-                            masters.known(view.topic(), broker).orElse(peer), end, context.requestTimeout())
-                    .whenComplete((response, failure) -> {
-                        if (failure != null) {
-                            failed(end.messageId(), failure);
-                        } else {
-                            observer.transactionEnded(
-                                    group,
-                                    message.topic(),
-                                    end.messageId(),
-                                    peer,
-                                    end.decision() == SysFlag.COMMIT,
-                                    true);
-                        }
-                    });
+            var unused = end.apply(outcome == TransactionChecker.Outcome.COMMIT).exceptionally(failure -> {
+                failed(id, failure);
+                return null;
+            });
         }
     }
 

@@ -6,6 +6,7 @@ import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.JdbcTransactionChecker;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.spring.internal.CommitPhase;
 import io.pharos.spring.internal.RecordedMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -150,8 +151,13 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
                     () -> inTransaction(
                             "verifying before the commit that no caught SQL error has aborted the transaction",
                             connection -> table.isRecorded(connection, transactionId)),
-                    () -> isLocal ? decide(transactionId) : Outcome.UNKNOWN);
+                    () -> isLocal ? decide(transactionId) : outcomeWithJta());
         }
+    }
+
+    /** The connection is gone. But only the transaction manager can commit, so a rollback without an attempt is certain. */
+    private static Outcome outcomeWithJta() {
+        return CommitPhase.mayHaveBegun() ? Outcome.UNKNOWN : Outcome.ROLLBACK;
     }
 
     /** The transaction that has ended still holds its connection, and the pool may have no other one. */
