@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code doctor} says why running consumers make no progress. The cases share one wait for the broker's timeout. */
 @Tag(Tags.INTEGRATION)
+@SuppressWarnings("try") // A consumer only has to run during its block.
 class StalledConsumersTest {
     @Test
     void doctorNamesEachCauseAndItsRemedyWorks(@TempDir Path directory) throws Exception {

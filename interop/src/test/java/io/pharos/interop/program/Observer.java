@@ -17,7 +17,7 @@ final class Observer {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The clients' own timers decide after some steps: a lock or a lease runs out, or gRPC refreshes a route. */
-    private static final Duration TIMEOUT_AFTER_DELAY = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT_AFTER_DELAY = Duration.ofMinutes(2);
 
     /** A commit that takes longer only leaves repeats allowed. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(12);

@@ -42,7 +42,8 @@ class ProgramSearchTest {
                 new Servers(
                         build == null
                                 ? Lab.ownClasspath()
-                                : PreviousBuild.valueOf(build).classpath()));
+                                : PreviousBuild.valueOf(build).classpath()),
+                Boolean.parseBoolean(System.getProperty("apache", "true")));
 
         Stream.generate(() -> BatchRun.inBackground(() -> searchUntilDeadline(search)))
                 .limit(Integer.getInteger("batches", 1))

@@ -22,12 +22,14 @@ final class Search {
 
     private final String name;
     private final Servers servers;
+    private final boolean compares;
     final AtomicInteger programs = new AtomicInteger();
     final AtomicInteger compared = new AtomicInteger();
     final AtomicInteger excused = new AtomicInteger();
 
-    /** {@code name} starts the names of its labs. */
-    Search(String name, Servers servers) {
+    /** {@code name} starts the names of its labs. Unless it {@code compares}, only the model judges. */
+    Search(String name, Servers servers, boolean compares) {
+        this.compares = compares;
         this.name = name;
         this.servers = servers;
     }
@@ -35,7 +37,7 @@ final class Search {
     /** Returns the failures of a batch. {@code label} tells it from the others. */
     List<Result> failures(String label, Batch batch) {
         List<Program> portable = batch.programs().stream()
-                .filter(program -> batch.topology() != Topology.ELECTED && program.isPortable())
+                .filter(program -> compares && batch.topology() != Topology.ELECTED && program.isPortable())
                 .toList();
         CompletableFuture<List<Result>> oracle = start(label + "-apache", Servers.APACHE, batch.topology(), portable);
         List<Result> results =
