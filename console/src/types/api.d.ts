@@ -119,7 +119,7 @@ declare namespace Api {
         ageMillis: number | null;
         stuck: string | null;
     };
-    type Member = { clientId: string | null; address: string | null; language: string | null };
+    type Member = { clientId: string | null; address: string | null; language: string | null; held: number | null };
     type Group = {
         name: string;
         broadcasting: boolean;
@@ -128,6 +128,7 @@ declare namespace Api {
         subscriptions: Record<string, string>;
         queues: Queue[];
         findings: string[];
+        ordered: boolean;
         leftTopics: { topic: string; unconsumed: number }[];
     };
     type Effect = {

@@ -5,6 +5,7 @@ import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.TopicForgetting;
@@ -60,6 +61,25 @@ public final class Groups {
      */
     public void create(String group, int maxRetries, Map<String, String> attributes) {
         session.change(() -> groups.create(session.scope(), group, maxRetries, attributes));
+    }
+
+    /**
+     * As {@link #create}, for a group whose gRPC consumers receive each queue in order, as those of a FIFO topic must. It fails
+     * if the group exists without order.
+     */
+    public void createOrdered(String group, int maxRetries, Map<String, String> attributes) {
+        session.change(() -> groups.create(session.scope(), group, new GroupChange(maxRetries, true, attributes)));
+    }
+
+    /** Sets whether the gRPC consumers of an existing group receive each queue in order. They may be running. */
+    public void setOrdered(String group, boolean ordered) {
+        session.change(() -> groups.update(session.scope(), group, new GroupChange(null, ordered, Map.of())));
+    }
+
+    /** Whether the gRPC consumers of a group receive each queue in order, on every broker. */
+    public boolean isOrdered(String group) {
+        return session.run(
+                () -> session.complete(groups.describe(session.scope(), group)).ordered());
     }
 
     /**

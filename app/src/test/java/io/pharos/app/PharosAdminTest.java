@@ -125,6 +125,20 @@ class PharosAdminTest {
     }
 
     @Test
+    void createsAnOrderedGroupAndChangesItsOrder() throws Exception {
+        BrokerClient a = cluster.startBroker("a");
+        admin.groups().createOrdered("billing", 3, Map.of());
+        admin.groups().create("billing", 3, Map.of());
+        assertThat(admin.groups().isOrdered("billing")).isTrue();
+
+        admin.groups().setOrdered("billing", false);
+
+        assertThat(admin.groups().isOrdered("billing")).isFalse();
+        assertThat(a.groups().get("billing").retryMaxTimes()).isEqualTo(3);
+        assertFails(INCOMPLETE, "without order", () -> admin.groups().createOrdered("billing", 3, Map.of()));
+    }
+
+    @Test
     void lagIncludesLiteTopics() throws Exception {
         cluster.startBroker("a");
         admin.topics().create("chats", 1, Map.of("message.type", "LITE"));

@@ -17,6 +17,7 @@ import io.pharos.broker.Broker;
 import io.pharos.broker.ExtendedBroker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.feature.internal.Feature;
+import io.pharos.grpc.internal.GrpcPort;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.HeartBeat;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,19 @@ final class TestCluster implements AutoCloseable {
     private final Map<String, Broker> brokers = new HashMap<>();
     private final List<AdminClient> clients = new ArrayList<>();
     private final AdminClient admin;
+    private final AtomicLong skippedMillis = new AtomicLong();
+
+    private final Clock brokerClock = new Clock() {
+        @Override
+        public long wallMillis() {
+            return Clock.system().wallMillis() + skippedMillis.get();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return Clock.system().monotonicNanos();
+        }
+    };
 
     /** What a command returned and printed. Runs of spaces are collapsed, so that tests ignore column widths. */
     record Result(int code, String out, String err) {}
@@ -126,7 +141,7 @@ final class TestCluster implements AutoCloseable {
                 "0"));
         Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(pair -> flags.put(pair[0], pair[1]));
         BrokerConfig config = BrokerConfig.reader().flags(flags).build();
-        brokers.put(name, extra == null ? Broker.start(config, Clock.system()) : ExtendedBroker.start(config, extra));
+        brokers.put(name, extra == null ? Broker.start(config, brokerClock) : ExtendedBroker.start(config, extra));
         return flags;
     }
 
@@ -148,6 +163,18 @@ final class TestCluster implements AutoCloseable {
         settings.stream().map(setting -> setting.split("=", 2)).forEach(pair -> flags.put(pair[0], pair[1]));
         nameServer(index).close();
         nameServers.set(index, startNameServer(directory.resolve("ns" + index), flags));
+    }
+
+    /** Opens a broker's gRPC port, and returns it. */
+    int serveGrpc(String name) throws IOException {
+        int port = TestPorts.reserve();
+        GrpcPort.open(requireNonNull(brokers.get(name)).core(), port);
+        return port;
+    }
+
+    /** Moves the wall clock of all brokers. */
+    void advanceWallClock(Duration time) {
+        skippedMillis.addAndGet(time.toMillis());
     }
 
     void stopBroker(String name) {

@@ -28,6 +28,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.message.MessageRecord;
@@ -70,6 +71,7 @@ public final class PopConsumer implements AutoCloseable {
     private final ConsumerSettings settings;
     private final Rpc rpc;
     private final @Nullable String liteClientId;
+    private final String clientId;
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
     private final AtomicInteger rotation = new AtomicInteger();
@@ -104,6 +106,7 @@ public final class PopConsumer implements AutoCloseable {
     /** {@code liteClientId} is null unless it works for a {@link LiteConsumer}. */
     PopConsumer(ClientContext context, ConsumerSettings settings, Observer observer, @Nullable String liteClientId) {
         this.liteClientId = liteClientId;
+        clientId = liteClientId == null ? context.newClientId() : liteClientId;
         this.observer = observer;
         this.context = context;
         this.settings = settings;
@@ -400,7 +403,7 @@ public final class PopConsumer implements AutoCloseable {
                 ? litePop(liteClientId, source, maxMessages, invisibleMillis)
                 : new BulkPop(
                         ordinaryPop(subscription, queueId, maxMessages, invisibleMillis), maxMessages, sparesLast);
-        Command response = Futures.join(rpc.call(address, request, context.requestTimeout()));
+        Command response = Futures.join(rpc.call(address, new NamedPop(request, clientId), context.requestTimeout()));
         if (response.code() == PopCodes.POLLING_TIMEOUT) {
             return List.of();
         }

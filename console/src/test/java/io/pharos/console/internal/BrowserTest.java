@@ -155,6 +155,27 @@ class BrowserTest {
     }
 
     @Test
+    void createsAnOrderedGroupAndEditsIt() {
+        open("/groups");
+        button("Create group").click();
+        field("Name").fill("billing");
+        field("Retry limit").fill("3");
+        field("Ordered group").check();
+        button("Create").click();
+        assertThat(page.locator(".badge").getByText("Ordered group")).isVisible();
+        Assertions.assertThat(broker.groups().get("billing").consumeMessageOrderly())
+                .isTrue();
+
+        button("Edit").click();
+        field("Ordered group").uncheck();
+        button("Save").click();
+        assertThat(page.locator(".badge").getByText("Ordered group")).isHidden();
+        Assertions.assertThat(broker.groups().get("billing").consumeMessageOrderly())
+                .isFalse();
+        Assertions.assertThat(broker.groups().get("billing").retryMaxTimes()).isEqualTo(3);
+    }
+
+    @Test
     void showsLagResetsAfterAPreviewAndResendsDeadLetters() {
         cluster.createTopic("orders", 1);
         MessageId first = TestCluster.send(broker, "orders", "poison");

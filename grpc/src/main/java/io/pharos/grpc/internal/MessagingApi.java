@@ -45,6 +45,7 @@ final class MessagingApi {
     private final ClientSessions sessions;
     private final Statuses statuses;
     private final Routes routes;
+    private final Entrance entrance;
     private final Producing producing;
     private final Receiving receiving;
     private final TopicReceives receives;
@@ -59,6 +60,7 @@ final class MessagingApi {
         this.brokers = brokers;
         this.sessions = sessions;
         statuses = new Statuses(core.clock());
+        entrance = new Entrance(core, brokers);
         BrokerEndpoints endpoints = new BrokerEndpoints(core, brokers);
         SendTargets targets = new SendTargets(core, brokers, endpoints);
         routes = new Routes(core, brokers, endpoints, targets);
@@ -92,6 +94,7 @@ final class MessagingApi {
                                         GrpcCall.Kind.ROUTE,
                                         null,
                                         List.of(request.getTopic().getName())))
+                        .thenRun(() -> entrance.queriedRoute(caller, request.getEndpoints()))
                         .thenCompose(admitted -> routes.queryRoute(request)),
                 QueryRouteResponse::getStatus);
         unary(
@@ -114,6 +117,7 @@ final class MessagingApi {
                 (request, caller) -> brokers.admit(
                                 caller, GrpcCall.of(request.getGroup().getName(), List.of()))
                         .thenRun(() -> lite.leave(request.getGroup().getName(), caller))
+                        .thenRun(() -> entrance.terminated(caller))
                         .thenCompose(left -> sessions.terminate(caller)),
                 NotifyClientTerminationResponse::getStatus);
     }
@@ -219,6 +223,7 @@ final class MessagingApi {
             ApiCall<R> call = new ApiCall<>(serverCall, headers, core);
             try {
                 call.caller().admit(core);
+                entrance.called(call.caller());
                 call.requestMessage();
             } catch (ApiException refusal) {
                 handler.accept(

@@ -1,7 +1,9 @@
 package io.pharos.grpc.internal;
 
 import io.grpc.Attributes;
+import io.pharos.broker.frontend.internal.EnteringClients;
 import io.pharos.remoting.internal.PortGuard;
+import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,15 +12,22 @@ import java.util.concurrent.atomic.AtomicLong;
  * A client's TCP connection.
  *
  * @param heldBytes memory of its unfinished calls, see {@link CallMemory}
+ * @param toldToReconnect whether the server has begun to close it
  * @param admitted whether the access rules have accepted any of its calls
  */
-record PeerConnection(PortGuard.Peer peer, AtomicLong heldBytes, AtomicBoolean admitted, SignatureVerifier signatures) {
+record PeerConnection(
+        PortGuard.Peer peer,
+        AtomicLong heldBytes,
+        AtomicBoolean toldToReconnect,
+        AtomicBoolean admitted,
+        SignatureVerifier signatures)
+        implements EnteringClients.Link {
     static final Attributes.Key<PeerConnection> KEY = Attributes.Key.create("pharos.connection");
 
     private static final long MAX_BYTES_BEFORE_ADMISSION = 256 << 10;
 
     PeerConnection(PortGuard.Peer peer) {
-        this(peer, new AtomicLong(), new AtomicBoolean(), new SignatureVerifier());
+        this(peer, new AtomicLong(), new AtomicBoolean(), new AtomicBoolean(), new SignatureVerifier());
     }
 
     /** The access rules have refused a call. A peer without access must not fill the memory with unread refusals. */
@@ -26,6 +35,33 @@ record PeerConnection(PortGuard.Peer peer, AtomicLong heldBytes, AtomicBoolean a
         if (!admitted.get() && heldBytes.get() > MAX_BYTES_BEFORE_ADMISSION) {
             abort();
         }
+    }
+
+    @Override
+    public String address() {
+        return peer.address();
+    }
+
+    int localPort() {
+        return peer.channel().localAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
+    }
+
+    @Override
+    public boolean mayReturn() {
+        return peer.channel().isActive() || toldToReconnect.get();
+    }
+
+    /**
+     * Sends HTTP/2's GOAWAY, which every SDK follows. The API's own command for it opens a new connection only in recent Java
+     * SDKs. Open calls go on, and so does the telemetry stream, by which the client keeps its messages.
+     */
+    @Override
+    public boolean reconnect() {
+        boolean isFirst = peer.channel().isActive() && toldToReconnect.compareAndSet(false, true);
+        if (isFirst) {
+            var unused = peer.channel().close();
+        }
+        return isFirst;
     }
 
     Executor eventLoop() {

@@ -119,6 +119,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
     private void onSettings(Settings sent) {
         Settings completed = ClientSettings.complete(sent, core);
         ClientSession joined = join();
+        new Entrance(core, brokers).sentSettings(call.caller(), sent);
         sessions.reserveSettings(joined, sent);
         // Heartbeat calls report a registration that fails.
         CompletableFuture<?> unused = joined.apply(sent);

@@ -11,6 +11,7 @@ import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.message.MessageRecord;
 import java.time.Duration;
 import java.util.Objects;
@@ -81,14 +82,18 @@ record TopicPops(
             return call(caller, brokerName, lite, 0)
                     .thenApply(reply -> new Found(reply, record -> liteReceipt(reply, record, brokerName), 0));
         }
-        return call(caller, brokerName, terms, 0).thenApply(reply -> {
-            PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
-            return new Found(
-                    reply,
-                    record -> new Handles.Receipt(
-                            terms.group(), terms.topic(), answer.receipt(record, brokerName), record.physicalOffset()),
-                    answer.remaining());
-        });
+        return call(caller, brokerName, new NamedPop(terms, caller.clientId()), 0)
+                .thenApply(reply -> {
+                    PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
+                    return new Found(
+                            reply,
+                            record -> new Handles.Receipt(
+                                    terms.group(),
+                                    terms.topic(),
+                                    answer.receipt(record, brokerName),
+                                    record.physicalOffset()),
+                            answer.remaining());
+                });
     }
 
     private Handles.Receipt liteReceipt(Reply reply, MessageRecord record, String brokerName) {

@@ -32,6 +32,8 @@ import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
+import io.pharos.protocol.internal.grpc.ListGrpcClients;
+import io.pharos.protocol.internal.grpc.ReconnectGrpcClients;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.lite.LiteQuery;
@@ -46,6 +48,8 @@ import io.pharos.protocol.internal.mirror.GetRegion;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.internal.mirror.RemoveStandby;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
+import io.pharos.protocol.internal.pop.GetPopConsumers;
+import io.pharos.protocol.internal.pop.ListPopRetries;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.GetColdDataInfo;
 import io.pharos.protocol.internal.quota.ListQuotas;
@@ -170,6 +174,10 @@ public final class BrokerRequests {
             GrpcCall.ROUTE,
             GrpcCall.PRODUCER,
             GrpcCall.CONSUMER,
+            GetPopConsumers.SPEC,
+            ListPopRetries.SPEC,
+            ListGrpcClients.SPEC,
+            ReconnectGrpcClients.SPEC,
             PopMessage.SPEC,
             AckMessage.SPEC,
             PeekMessage.SPEC,

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class GroupAttributes {
                     "group [" + request.name() + "]: attribute[" + LiteGroup.BIND_TOPIC + "] refused: " + problem);
         }
         allowed.put(LiteGroup.BIND_TOPIC, Set.of(parent));
+        allowed.put(UnorderedRead.CHECK_ATTRIBUTE, Set.of("true", "false"));
         allowed.put(LiteGroup.MODEL, Set.of("Shared", "Exclusive"));
         allowed.put(LiteGroup.RESET_ON_EVICTION, Set.of("true", "false"));
         allowed.put(LiteGroup.RESET_ON_UNSUBSCRIBE, Set.of("true", "false"));

@@ -110,6 +110,25 @@ public record GroupConfig(
                 others);
     }
 
+    /** Returns a copy with another {@link #consumeMessageOrderly}. */
+    public GroupConfig withOrder(boolean ordered) {
+        return new GroupConfig(
+                name,
+                consumeEnable,
+                consumeFromMinEnable,
+                consumeBroadcastEnable,
+                ordered,
+                retryQueueNums,
+                retryMaxTimes,
+                brokerId,
+                whichBrokerWhenConsumeSlowly,
+                notifyConsumerIdsChangedEnable,
+                groupSysFlag,
+                consumeTimeoutMinute,
+                attributes,
+                others);
+    }
+
     public byte[] encode() {
         return Json.write(this::write);
     }

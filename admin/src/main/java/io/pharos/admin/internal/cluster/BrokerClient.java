@@ -112,7 +112,7 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 .orElse(List.of());
     }
 
-    /** Whether pop consumers of Pharos's Java client, which are not members, are connected. Only Pharos 1.1 and later know. */
+    /** Whether pop consumers of Pharos's Java client, which send no heartbeats, are connected. Only Pharos 1.1 and later know. */
     public boolean hasPopConsumers(String group) {
         return GetGroupLag.hasPopConsumers(call(new GetGroupLag(group, null), ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
                 .ext());

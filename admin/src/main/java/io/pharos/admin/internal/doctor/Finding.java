@@ -28,7 +28,8 @@ public record Finding(Check check, String subject, String problem, String remedy
         DUPLICATE_BROKER,
         LEFT_TOPIC,
         STORE_REPLACED,
-        NO_PROGRESS
+        NO_PROGRESS,
+        UNORDERED_GROUP
     }
 
     static Finding of(Outcome failure, Check check, String remedy) {

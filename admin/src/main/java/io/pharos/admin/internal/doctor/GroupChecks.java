@@ -31,7 +31,7 @@ final class GroupChecks {
 
     static List<Finding> examine(BrokerClient broker) {
         boolean reportsFindings = broker.runtime().supportsDrain();
-        List<Finding> findings = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>(OrderChecks.examine(broker));
         Map<String, ConsumerConnections> online =
                 broker.onlineGroups(broker.groups().keySet());
         if (reportsFindings) {

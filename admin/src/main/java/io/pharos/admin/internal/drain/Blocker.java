@@ -32,7 +32,9 @@ public record Blocker(
         /** Half messages are unresolved. */
         TRANSACTION,
         /** Popped messages may still be redelivered. */
-        POP
+        POP,
+        /** gRPC clients know no other way into the cluster. */
+        GRPC_CLIENT
     }
 
     static Blocker of(Kind kind, String subject, long count, String detail) {

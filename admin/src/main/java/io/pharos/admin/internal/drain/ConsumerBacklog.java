@@ -35,13 +35,15 @@ final class ConsumerBacklog {
     private final BrokerClient broker;
     private final DrainOptions options;
     private final LiteBacklog lite;
+    private final PopRetries retries;
 
     /** An offline group may have offsets only on other brokers. An unreachable one keeps its last entry. */
     private final Map<String, Set<GroupTopic>> subscriptionsByPeer = new HashMap<>();
 
     private boolean reportsLag = true;
 
-    ConsumerBacklog(BrokerClient broker, DrainOptions options) {
+    ConsumerBacklog(BrokerClient broker, DrainOptions options, PopRetries retries) {
+        this.retries = retries;
         this.broker = broker;
         this.options = options;
         lite = new LiteBacklog(broker, options);
@@ -145,10 +147,13 @@ final class ConsumerBacklog {
         } catch (AdminException failure) {
             return Optional.of(Blocker.unchecked(subject, failure.getMessage()));
         }
+        Optional<String> retrying = retries.explain(key, options.handover());
         String hint = "";
         if (hidden > 0) {
             hint = "; " + hidden + " are in removed queues: run 'pharos topic update " + key.topic() + " --broker "
                     + broker.name() + " --read-queues " + ranges.size() + "'";
+        } else if (retrying.isPresent()) {
+            hint = "; " + retrying.get();
         } else if (members == null) {
             // Pop consumers send no heartbeats, so a group without members may be running.
             hint = "; the group is offline, or it pops: start it if it is stopped, or use --ignore-group "

@@ -42,6 +42,7 @@ public final class Drain {
     private PendingMessages pending;
     private ConsumerBacklog backlog;
     private Handover handover;
+    private PopRetries retries;
 
     // The totals of former masters.
     private long handedOver;
@@ -68,8 +69,9 @@ public final class Drain {
         stopWrite = new StopWrite(broker);
         ApacheTimerQueue apacheTimers = new ApacheTimerQueue(broker);
         pending = new PendingMessages(broker, apacheTimers);
-        backlog = new ConsumerBacklog(broker, options);
-        handover = new Handover(broker, apacheTimers);
+        retries = new PopRetries(broker);
+        backlog = new ConsumerBacklog(broker, options, retries);
+        handover = new Handover(broker, apacheTimers, retries);
     }
 
     /** Checks whether the drain may start. Changes nothing. */
@@ -147,6 +149,10 @@ public final class Drain {
             routes = RouteSnapshot.read(broker, snapshot.topics().keySet());
             candidates = snapshot.isReadOnly() ? stopWrite.writableCandidates(snapshot) : List.of();
             blockers.addAll(findBlockers(snapshot, routes, warnings));
+            if (snapshot.runtime().supportsDrain()) {
+                blockers.addAll(
+                        GrpcEndpoints.find(broker, options.ignoredEndpoints(), act && snapshot.isReadOnly(), warnings));
+            }
         } catch (AdminException failure) {
             previous = null;
             return result(List.of(Blocker.unchecked(broker.name(), failure.getMessage())), warnings);
@@ -234,6 +240,9 @@ public final class Drain {
         }
         if (cutoff == null && waiting.isEmpty() && snapshot.indexed() && snapshot.duplicates() > 0) {
             cutoff = snapshot;
+        }
+        if (snapshot.runtime().supportsDrain()) {
+            retries.refresh();
         }
         blockers.addAll(
                 backlog.find(snapshot, requireNonNullElse(cutoff, snapshot).queues(), warnings));

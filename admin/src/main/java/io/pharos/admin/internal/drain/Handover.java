@@ -15,6 +15,7 @@ import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.extension.TimerKey;
+import io.pharos.protocol.internal.pop.ListPopRetries;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -34,7 +35,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves pending delayed and timed messages to other brokers. A message is released on the draining broker only after another
+ * Moves pending delayed and timed messages, and the retries of pop consumers, to other brokers. A message is released on the draining broker only after another
  * broker has stored it, so an interruption can duplicate one batch but loses nothing.
  */
 final class Handover {
@@ -48,6 +49,7 @@ final class Handover {
 
     private final BrokerClient source;
     private final ApacheTimerQueue apacheTimers;
+    private final PopRetries popRetries;
     private final Clock clock;
     private final Map<BrokerClient, DelayLevels> targetLevels = new ConcurrentHashMap<>();
 
@@ -59,6 +61,9 @@ final class Handover {
     /** By physical offset of the original. A retry repeats a failed verification, but not the send. */
     private final Map<Long, Sent> unverified = new ConcurrentHashMap<>();
 
+    /** Pop retries that are copied but not yet released. Several groups may retry one record. */
+    private final Map<ListPopRetries.Retry, Resender.Copy> copiedRetries = new ConcurrentHashMap<>();
+
     private final AtomicLong moved = new AtomicLong();
     private final AtomicLong maxLateMillis = new AtomicLong();
     private boolean markerGroupExists;
@@ -69,7 +74,8 @@ final class Handover {
     /** A copy, and the delay of its level; null if it has the original's due time. */
     private record Sent(Resender.Copy copy, @Nullable Duration delay) {}
 
-    Handover(BrokerClient source, ApacheTimerQueue apacheTimers) {
+    Handover(BrokerClient source, ApacheTimerQueue apacheTimers, PopRetries popRetries) {
+        this.popRetries = popRetries;
         this.source = source;
         this.apacheTimers = apacheTimers;
         this.clock = source.client().clock();
@@ -112,7 +118,62 @@ final class Handover {
         } catch (AdminException failure) {
             problems.add("handover of timed messages failed: " + failure.getMessage());
         }
+        try {
+            movePopRetries(snapshot.runtime().nowMillis(), routes);
+        } catch (AdminException failure) {
+            problems.add("handover of the retries of pop consumers failed: " + failure.getMessage());
+        }
         return problems;
+    }
+
+    private void movePopRetries(long nowMillis, RouteSnapshot routes) {
+        long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
+        List<ListPopRetries.Retry> retries = popRetries.movable(nowMillis + MIN_DELAY.toMillis());
+        copiedRetries.keySet().retainAll(Set.copyOf(retries));
+        AtomicReference<@Nullable AdminException> failure = new AtomicReference<>();
+        source.client()
+                .map(
+                        retries,
+                        retry -> clock.monotonicNanos() - deadline < 0
+                                && attempt(() -> movePopRetry(retry, nowMillis, routes), failure));
+        throwIfSet(failure);
+    }
+
+    private void movePopRetry(ListPopRetries.Retry retry, long nowMillis, RouteSnapshot routes) {
+        for (MessageRecord record :
+                new QueueCursor(source, retry.topic(), retry.queueId(), retry.offset(), retry.offset() + 1).next()) {
+            String origin = PopRetries.originOf(retry, record);
+            Resender.Copy copy = copiedRetries.get(retry);
+            if (copy == null) {
+                Duration remaining = Duration.ofMillis(retry.dueMillis() - nowMillis);
+                BrokerClient target = timerTarget(candidatesFor(origin, record, routes), remaining)
+                        .orElseThrow(
+                                () -> AdminException.rejected(
+                                        "no other writable broker of topic " + origin + " accepts a timer of "
+                                                + remaining.toSeconds()
+                                                + " s; run 'pharos broker copy-metadata', or set timerWheelEnable and timerMaxDelaySec there"));
+                copy = Resender.sendRetry(target, retry.group(), origin, record, retry.attempts(), retry.dueMillis());
+                copiedRetries.put(retry, copy);
+            }
+            copy.verify();
+            popRetries.release(retry, origin);
+            moved.incrementAndGet();
+        }
+    }
+
+    private static List<BrokerRef> candidatesFor(String topic, MessageRecord record, RouteSnapshot routes) {
+        List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
+        Collections.rotate(candidates, (int) record.queueOffset());
+        return candidates;
+    }
+
+    /** The first broker that accepts a timer. */
+    private Optional<BrokerClient> timerTarget(List<BrokerRef> candidates, Duration remaining) {
+        return candidates.stream()
+                .map(candidate -> new BrokerClient(source.client(), candidate))
+                .filter(target ->
+                        remaining.compareTo(targetTimerLimits.computeIfAbsent(target, BrokerClient::maxTimerDelay)) < 0)
+                .findFirst();
     }
 
     private void moveApacheTimers(BrokerSnapshot snapshot, RouteSnapshot routes) {
@@ -276,13 +337,10 @@ final class Handover {
     private Sent send(
             MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes, boolean mayUseLevel) {
         String topic = realTopic(record);
-        List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
-        Collections.rotate(candidates, (int) record.queueOffset());
-        for (BrokerRef candidate : candidates) {
-            BrokerClient target = new BrokerClient(source.client(), candidate);
-            if (remaining.compareTo(targetTimerLimits.computeIfAbsent(target, BrokerClient::maxTimerDelay)) < 0) {
-                return new Sent(Resender.sendTimed(target, topic, record, dueMillis), null);
-            }
+        List<BrokerRef> candidates = candidatesFor(topic, record, routes);
+        Optional<BrokerClient> timed = timerTarget(candidates, remaining);
+        if (timed.isPresent()) {
+            return new Sent(Resender.sendTimed(timed.get(), topic, record, dueMillis), null);
         }
         if (!mayUseLevel && !candidates.isEmpty()) {
             throw AdminException.rejected("no other broker of topic " + topic + " accepts a timer of "

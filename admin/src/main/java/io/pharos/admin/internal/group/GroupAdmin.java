@@ -1,7 +1,6 @@
 package io.pharos.admin.internal.group;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
@@ -12,7 +11,6 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.protocol.broker.ClientConnection;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
@@ -29,10 +27,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,16 +50,18 @@ public final class GroupAdmin {
      *
      * @param lag unconsumed messages; null if a broker did not respond or the group is broadcasting
      * @param findings stuck queues, duplicate client ids and mixed subscriptions, as Pharos brokers report them
+     * @param ordered whether every broker that has the group gives gRPC consumers each queue in order
      */
     public record Group(
             String name,
             boolean broadcasting,
             @Nullable Long lag,
-            List<ClientConnection> members,
+            List<GroupMembers.Member> members,
             Map<String, String> subscriptions,
             List<QueueLag> queues,
             List<String> findings,
-            List<LeftTopic> leftTopics) {}
+            List<LeftTopic> leftTopics,
+            boolean ordered) {}
 
     /** A group's position in a queue. {@code offset} is null if it has committed none. */
     public record QueueLag(
@@ -79,7 +77,7 @@ public final class GroupAdmin {
             String name, int members, @Nullable Long lag, int findings, List<String> topics) {}
 
     private record BrokerView(
-            GroupState state, BrokerLag lag, Map<String, Long> liteLag, Map<String, List<GroupFinding>> findings) {}
+            GroupState state, BrokerLag lag, Map<String, Long> liteLag, Map<String, List<GroupFinding>> findings, PopMembers pops) {}
 
     /** Lists user groups; with {@code all}, also system groups. */
     public Partial<List<Summary>> list(Scope scope, boolean all) {
@@ -131,23 +129,22 @@ public final class GroupAdmin {
     /** The same with attributes. */
     public List<Outcome> create(
             Scope scope, String group, @Nullable Integer maxRetries, Map<String, String> attributes) {
-        check(group, maxRetries);
+        return create(scope, group, new GroupChange(maxRetries, null, attributes));
+    }
+
+    /** The same with any settings. */
+    public List<Outcome> create(Scope scope, String group, GroupChange settings) {
+        ResourceNames.checkGroup(group);
+        settings.check();
         Partial<Map<BrokerClient, Map<String, GroupConfig>>> tables = discovery.query(scope, BrokerClient::groups);
         scope.requireOneCluster(tables);
         return discovery.change(tables, (broker, groups) -> {
             GroupConfig existing = groups.get(group);
             if (existing == null) {
-                GroupConfig defaults = GroupConfig.of(group).withAttributes(attributes);
-                broker.putGroup(defaults, requireNonNullElse(maxRetries, defaults.retryMaxTimes()));
+                settings.store(broker, GroupConfig.of(group));
                 return "created";
             }
-            if (maxRetries != null && maxRetries != existing.retryMaxTimes()) {
-                throw AdminException.rejected("already exists with " + existing.retryMaxTimes() + " retries");
-            }
-            if (!existing.attributes().entrySet().containsAll(attributes.entrySet())) {
-                throw AdminException.rejected(
-                        "already exists with the attributes " + existing.attributes() + "; run 'pharos group update'");
-            }
+            settings.requireEqualTo(existing);
             return "already exists";
         });
     }
@@ -155,7 +152,13 @@ public final class GroupAdmin {
     /** Changes the retry limit, if one is given, and sets attributes. The other settings stay. */
     public List<Outcome> update(
             Scope scope, String group, @Nullable Integer maxRetries, Map<String, String> attributes) {
-        check(group, maxRetries);
+        return update(scope, group, new GroupChange(maxRetries, null, attributes));
+    }
+
+    /** The same with any settings. */
+    public List<Outcome> update(Scope scope, String group, GroupChange change) {
+        ResourceNames.checkGroup(group);
+        change.check();
         Partial<Map<BrokerClient, Map<String, GroupConfig>>> tables = discovery.query(scope, BrokerClient::groups);
         scope.requireOneCluster(tables);
         if (tables.failures().isEmpty()
@@ -164,17 +167,9 @@ public final class GroupAdmin {
         }
         return discovery.change(tables, (broker, groups) -> {
             // Consumers create their group only on the brokers that they use.
-            GroupConfig before = groups.getOrDefault(group, GroupConfig.of(group));
-            broker.putGroup(before.withAttributes(attributes), requireNonNullElse(maxRetries, before.retryMaxTimes()));
+            change.store(broker, groups.getOrDefault(group, GroupConfig.of(group)));
             return "updated";
         });
-    }
-
-    private static void check(String group, @Nullable Integer maxRetries) {
-        ResourceNames.checkGroup(group);
-        if (maxRetries != null && maxRetries < 0) {
-            throw AdminException.invalid("the number of retries must not be negative");
-        }
     }
 
     /** Deletes an offline group with its offsets, its retry topic and its dead letters. */
@@ -184,15 +179,11 @@ public final class GroupAdmin {
             throw AdminException.rejected("a system group cannot be deleted");
         }
         Scope scope = new Scope(cluster, List.of());
-        Partial<Group> described = describe(scope, group);
-        described.requireComplete();
-        if (!described.value().members().isEmpty()) {
-            throw AdminException.rejected("group " + group + " has online members; stop them first");
-        }
+        requireOffline(scope, group);
         Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
         discovery.requireAllToAccept(tables);
         scope.requireOneCluster(tables);
-        tables.value().keySet().forEach(broker -> requireNoPopConsumers(broker, group));
+
         List<String> ownTopics = List.of(Names.RETRY + group, Names.DEAD_LETTERS + group);
         List<Outcome> outcomes = new ArrayList<>(discovery.change(tables, (broker, topics) -> {
             ownTopics.stream()
@@ -207,14 +198,32 @@ public final class GroupAdmin {
         return outcomes;
     }
 
-    /** A consumer that has just been closed does not unregister, so the broker may need a moment to notice. */
-    private static void requireNoPopConsumers(BrokerClient broker, String group) {
+    /** A pop consumer that has just been closed does not unregister, so the brokers may need a moment to notice. */
+    private void requireOffline(Scope scope, String group) {
+        discovery
+                .query(scope, broker -> awaitNoPopConsumers(broker, group))
+                .value()
+                .values()
+                .forEach(hasNone -> {
+                    if (!hasNone) {
+                        throw AdminException.rejected("group " + group + " has running pop consumers; stop them first");
+                    }
+                });
+        Partial<Group> described = describe(scope, group);
+        described.requireComplete();
+        if (!described.value().members().isEmpty()) {
+            throw AdminException.rejected("group " + group + " has online members; stop them first");
+        }
+    }
+
+    private static boolean awaitNoPopConsumers(BrokerClient broker, String group) {
         for (int checks = 1; broker.hasPopConsumers(group); checks++) {
             if (checks == DISCONNECT_CHECKS) {
-                throw AdminException.rejected("group " + group + " has running pop consumers; stop them first");
+                return false;
             }
             LockSupport.parkNanos(DISCONNECT_PAUSE.toNanos());
         }
+        return true;
     }
 
     private Partial<List<Group>> read(Scope scope, Predicate<String> selected) {
@@ -238,7 +247,7 @@ public final class GroupAdmin {
                 state.online().keySet(),
                 group -> GroupFinding.read(
                         broker, group, requireNonNull(state.online().get(group))));
-        return new BrokerView(state, BrokerLag.read(broker, state), liteLag(broker, state), findings);
+        return new BrokerView(state, BrokerLag.read(broker, state), liteLag(broker, state), findings, PopMembers.read(broker));
     }
 
     /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to. */
@@ -260,24 +269,28 @@ public final class GroupAdmin {
     }
 
     private static Group merge(String group, Map<BrokerClient, BrokerView> views, boolean complete) {
-        Map<String, List<ClientConnection>> byClientId = new TreeMap<>();
-        Map<String, String> subscriptions = new TreeMap<>();
+        GroupMembers members = new GroupMembers(
+                group,
+                views.values().stream()
+                        .anyMatch(view -> view.state().liteParents().containsKey(group)));
         List<QueueLag> queues = new ArrayList<>();
         List<String> findings = new ArrayList<>();
         views.forEach((broker, view) -> {
             queues.addAll(view.lag().owed().getOrDefault(group, List.of()));
             ConsumerConnections online = view.state().online().get(group);
+            members.add(online, view.pops());
             if (online != null) {
-                // A member connects to every broker, but two connections to one broker are two members.
-                byClientId.putAll(online.connections().stream()
-                        .collect(Collectors.groupingBy(member -> String.valueOf(member.clientId()))));
-                online.subscriptions()
-                        .forEach((topic, subscription) -> subscriptions.put(topic, subscription.expression()));
                 view.findings()
                         .getOrDefault(group, List.of())
                         .forEach(finding -> findings.add(broker.name() + ": " + finding.text()));
             }
         });
+        views.values().stream()
+                .flatMap(view -> view.pops().unordered().stream())
+                .filter(read -> read.group().equals(group))
+                .map(read -> read.problem() + "; " + read.remedy())
+                .distinct()
+                .forEach(findings::add);
         queues.sort(Comparator.comparing(QueueLag::topic));
         boolean broadcasting =
                 views.values().stream().anyMatch(view -> view.state().isBroadcasting(group));
@@ -286,8 +299,6 @@ public final class GroupAdmin {
                         .mapToLong(view -> view.liteLag().getOrDefault(group, 0L))
                         .sum();
         Long lag = complete && !broadcasting ? sum : null;
-        List<ClientConnection> members =
-                byClientId.values().stream().flatMap(List::stream).toList();
         List<LeftTopic> left = LeftTopic.of(
                 views.values().stream().flatMap(view -> view.lag().left().getOrDefault(group, List.of()).stream()),
                 QueueLag::topic,
@@ -295,8 +306,20 @@ public final class GroupAdmin {
         left.stream()
                 .filter(topic -> topic.unconsumed() > 0)
                 .forEach(topic -> findings.add(topic.problem() + "; " + topic.remedy(group)));
+        boolean ordered = views.values().stream()
+                .map(BrokerView::state)
+                .filter(state -> state.groups().contains(group))
+                .allMatch(state -> state.ordered().contains(group));
         return new Group(
-                group, broadcasting, lag, members, subscriptions, broadcasting ? List.of() : queues, findings, left);
+                group,
+                broadcasting,
+                lag,
+                members.members(),
+                members.subscriptions(),
+                broadcasting ? List.of() : queues,
+                findings,
+                left,
+                ordered);
     }
 
     private static Summary summary(Group group) {

@@ -12,18 +12,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Consumer groups on one broker.
  *
  * @param online members of the groups that have any
  * @param liteParents the parent topic of each lite group
+ * @param ordered those whose gRPC consumers receive each queue in order
  */
 public record GroupState(
         Set<String> groups,
         Map<String, ConsumerConnections> online,
         OffsetTable offsets,
-        Map<String, String> liteParents) {
+        Map<String, String> liteParents,
+        Set<String> ordered) {
     /** Reads the selected groups. */
     public static GroupState read(BrokerClient broker, Predicate<String> selected) {
         OffsetTable offsets = broker.offsets();
@@ -34,7 +37,11 @@ public record GroupState(
         Map<String, String> liteParents = new HashMap<>();
         groups.forEach(group -> Optional.ofNullable(LiteGroup.of(configs.get(group)))
                 .ifPresent(lite -> liteParents.put(group, lite.topic())));
-        return new GroupState(groups, broker.onlineGroups(groups), offsets, liteParents);
+        Set<String> ordered = configs.values().stream()
+                .filter(GroupConfig::consumeMessageOrderly)
+                .map(GroupConfig::name)
+                .collect(Collectors.toSet());
+        return new GroupState(groups, broker.onlineGroups(groups), offsets, liteParents, ordered);
     }
 
     /** What the groups consume: the topics in which they have offsets or to which they subscribe. */

@@ -8,7 +8,6 @@ import io.pharos.admin.internal.group.GroupAdmin.QueueLag;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.protocol.broker.ClientConnection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +43,12 @@ public final class QueueAges {
             String name,
             boolean broadcasting,
             @Nullable Long lag,
-            List<ClientConnection> members,
+            List<GroupMembers.Member> members,
             Map<String, String> subscriptions,
             List<Queue> queues,
             List<String> findings,
-            List<LeftTopic> leftTopics) {}
+            List<LeftTopic> leftTopics,
+            boolean ordered) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
         return new GroupAdmin(client)
@@ -61,7 +61,8 @@ public final class QueueAges {
                         group.subscriptions(),
                         queues(client, group),
                         group.findings(),
-                        group.leftTopics()));
+                        group.leftTopics(),
+                        group.ordered()));
     }
 
     private static List<Queue> queues(AdminClient client, Group group) {

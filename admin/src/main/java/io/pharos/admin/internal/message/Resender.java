@@ -73,6 +73,27 @@ public final class Resender {
     }
 
     /**
+     * Stores a group's retry of a message, which its consumers receive as one of topic {@code origin}.
+     *
+     * @param retries deliveries that the record's own count lacks
+     */
+    public static Copy sendRetry(
+            BrokerClient target, String group, String origin, MessageRecord record, int retries, long dueMillis) {
+        return send(
+                target,
+                PRODUCER_GROUP,
+                Names.RETRY + group,
+                ANY_QUEUE,
+                record,
+                Map.of(
+                        MessageProperties.TIMER_DELIVER_MILLIS,
+                        Long.toString(dueMillis),
+                        MessageProperties.RETRY_TOPIC,
+                        origin),
+                Attempts.unlimited(record.reconsumeTimes() + retries));
+    }
+
+    /**
      * Repeats a producer's send, so that a topic with deduplication drops it if the producer has repeated it too.
      *
      * @param waiting the properties that make the message delayed, timed or transactional

@@ -23,6 +23,12 @@ final class VerdictOptions {
     private Set<String> topics = new TreeSet<>();
 
     @Option(
+            names = "--ignore-endpoint",
+            paramLabel = "HOST:PORT",
+            description = "Does not wait for the gRPC clients that use this endpoint. Repeatable.")
+    private Set<String> endpoints = new TreeSet<>();
+
+    @Option(
             names = "--quiet-period",
             paramLabel = "DURATION",
             description =
@@ -30,6 +36,6 @@ final class VerdictOptions {
     private Duration quietPeriod = DrainOptions.DEFAULT_QUIET_PERIOD;
 
     DrainOptions get(boolean handover, boolean force) {
-        return new DrainOptions(handover, force, groups, topics, quietPeriod);
+        return new DrainOptions(handover, force, groups, topics, quietPeriod, endpoints);
     }
 }

@@ -3,6 +3,7 @@ package io.pharos.app.internal.group;
 import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -76,13 +77,15 @@ public final class GroupCommand extends CommandGroup {
             Output out = output();
             out.line("Group " + name + ": "
                     + (group.members().isEmpty() ? "offline" : group.members().size() + " online")
-                    + (group.broadcasting() ? ", broadcasting" : "") + ", lag "
+                    + (group.broadcasting() ? ", broadcasting" : "") + (group.ordered() ? ", ordered" : "") + ", lag "
                     + Objects.toString(group.lag(), "unknown"));
             group.subscriptions().forEach((topic, expression) -> out.line("Subscription: " + topic + " " + expression));
             group.findings().forEach(finding -> out.line("Finding: " + finding));
             if (!group.members().isEmpty()) {
-                Table members = new Table("CLIENT-ID", "ADDRESS", "LANGUAGE");
-                group.members().forEach(member -> members.row(member.clientId(), member.address(), member.language()));
+                Table members = new Table("CLIENT-ID", "ADDRESS", "LANGUAGE", "HELD");
+                group.members()
+                        .forEach(member ->
+                                members.row(member.clientId(), member.address(), member.language(), member.held()));
                 out.line("");
                 out.table(members);
             }
@@ -114,6 +117,13 @@ public final class GroupCommand extends CommandGroup {
         Integer maxRetries;
 
         @Option(
+                names = "--ordered",
+                negatable = true,
+                description = "Gives gRPC consumers each queue in order, as a FIFO topic needs.")
+        @Nullable
+        Boolean ordered;
+
+        @Option(
                 names = "--attribute",
                 paramLabel = "KEY=VALUE",
                 description = "For example priority.factor=80. Repeatable.")
@@ -121,26 +131,30 @@ public final class GroupCommand extends CommandGroup {
 
         @Mixin
         ScopeOptions scope = new ScopeOptions();
+
+        GroupChange settings() {
+            return new GroupChange(maxRetries, ordered, attributes);
+        }
     }
 
     @Command(name = "create", description = "Creates a consumer group on all brokers of the cluster.")
     static final class Create extends Change {
         @Override
         protected int run() {
-            return output().outcomes(new GroupAdmin(admin()).create(scope.get(), name, maxRetries, attributes));
+            return output().outcomes(new GroupAdmin(admin()).create(scope.get(), name, settings()));
         }
     }
 
     @Command(
             name = "update",
-            description = "Changes a group's retry limit or attributes on all brokers of the cluster.")
+            description = "Changes a group's retry limit, order or attributes on all brokers of the cluster.")
     static final class Update extends Change {
         @Override
         protected int run() {
-            if (maxRetries == null && attributes.isEmpty()) {
-                throw usage("give --max-retries or --attribute");
+            if (settings().isEmpty()) {
+                throw usage("give --max-retries, --ordered or --attribute");
             }
-            return output().outcomes(new GroupAdmin(admin()).update(scope.get(), name, maxRetries, attributes));
+            return output().outcomes(new GroupAdmin(admin()).update(scope.get(), name, settings()));
         }
     }
 

@@ -76,6 +76,8 @@ public interface BrokerCore {
 
     TraceWriter traces();
 
+    EnteringClients enteringClients();
+
     PortGuard portGuard();
 
     ServerMetrics metrics();

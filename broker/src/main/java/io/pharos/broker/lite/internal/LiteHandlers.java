@@ -1,6 +1,7 @@
 package io.pharos.broker.lite.internal;
 
 import io.pharos.broker.pop.internal.LiteReceipts;
+import io.pharos.broker.pop.internal.PopConsumers;
 import io.pharos.broker.pull.PullObserver;
 import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
@@ -16,6 +17,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.LiteSubscription;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
 import java.nio.ByteBuffer;
@@ -35,9 +37,11 @@ public final class LiteHandlers implements LiteReceipts {
     private final LiteService service;
     private final PullObserver observer;
     private final AccessGuard guard;
+    private final PopConsumers consumers;
 
     /** {@code observer} is notified of delivered messages. */
-    public LiteHandlers(LiteService service, PullObserver observer, AccessGuard guard) {
+    public LiteHandlers(LiteService service, PullObserver observer, AccessGuard guard, PopConsumers consumers) {
+        this.consumers = consumers;
         this.service = service;
         this.observer = observer;
         this.guard = guard;
@@ -52,7 +56,11 @@ public final class LiteHandlers implements LiteReceipts {
     private CompletionStage<Reply> pop(PopLiteMessage request, Exchange exchange) {
         BooleanSupplier allowed = guard.watch(
                 exchange, Action.SUB, List.of(Resource.group(request.group()), Resource.topic(request.topic())));
-        return service.pop(request, exchange.connection(), allowed).thenApply(popped -> {
+        CompletionStage<LitePopped> result = service.pop(request, exchange.connection(), allowed);
+        if (NamedPop.clientIdOf(exchange.command().ext()) != null) {
+            consumers.popped(request.group(), request.topic(), null, exchange);
+        }
+        return result.thenApply(popped -> {
             if (popped.deliveries().isEmpty()) {
                 return popped.equals(LitePopped.AVAILABLE)
                         ? Reply.OK

@@ -5,13 +5,14 @@ import io.pharos.broker.state.internal.Encoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of one queue in arrays sorted by offset, 28 bytes each. Removed leases leave gaps until the arrays are
+ * The leases of one queue in arrays sorted by offset, 32 bytes each. Removed leases leave gaps until the arrays are
  * compacted. Not thread-safe.
  */
 final class Leases {
@@ -19,8 +20,12 @@ final class Leases {
     private static final int MIN_CAPACITY = 8;
     private static final int REMOVED = -1;
 
-    /** A bit beside the attempts. */
+    /** Bits beside the attempts, which are not stored. */
     private static final int SUSPENDED = 1 << 30;
+
+    private static final int DEFERRED = 1 << 29;
+    private static final int MARKS = SUSPENDED | DEFERRED;
+    private static final int NO_HOLDER = 0;
 
     private static final long NEVER = Long.MAX_VALUE;
     private static final long[] NONE = new long[0];
@@ -29,6 +34,9 @@ final class Leases {
     private long[] popTimes = NONE;
     private long[] visibleAts = NONE;
     private int[] attempts = new int[0];
+
+    /** Not stored. */
+    private int[] holders = new int[0];
 
     /** For each block of slots, a lower bound of their expiry times. */
     private long[] blockExpiry = NONE;
@@ -63,13 +71,16 @@ final class Leases {
             compact();
         }
         size++;
+        holders[end] = NO_HOLDER;
         set(end++, lease);
     }
 
     /** Replaces the lease at the same offset. */
     void replace(Lease lease) {
         int slot = slotOf(lease.offset());
-        int mark = popTimes[slot] == lease.popTime() ? attempts[slot] & SUSPENDED : 0;
+        boolean isSameDelivery = popTimes[slot] == lease.popTime();
+        int mark = isSameDelivery ? attempts[slot] & MARKS : 0;
+        holders[slot] = isSameDelivery ? holders[slot] : NO_HOLDER;
         set(slot, lease);
         attempts[slot] |= mark;
     }
@@ -85,6 +96,41 @@ final class Leases {
         }
         attempts[slot] ^= SUSPENDED;
         return true;
+    }
+
+    /** Notes who has received a delivery. */
+    void setHolder(long offset, long popTime, int holder) {
+        int slot = slotOf(offset);
+        if (slot >= 0 && popTimes[slot] == popTime) {
+            holders[slot] = holder;
+        }
+    }
+
+    /** Adds the leases that have not expired to the counts of their holders. */
+    void countByHolder(long nowMillis, Map<Integer, Long> counts) {
+        for (int slot = first; slot < end; slot++) {
+            if (attempts[slot] != REMOVED && holders[slot] != NO_HOLDER && visibleAts[slot] > nowMillis) {
+                counts.merge(holders[slot], 1L, Long::sum);
+            }
+        }
+    }
+
+    /** Notes that a consumer has set the invisible time of a delivery, which is how it asks for a retry. */
+    void markDeferred(long offset, long popTime) {
+        int slot = slotOf(offset);
+        if (slot >= 0 && popTimes[slot] == popTime) {
+            attempts[slot] |= DEFERRED;
+        }
+    }
+
+    /** The leases that have not expired, and that are deferred or have been delivered before. */
+    List<Lease> retries(long nowMillis, int max) {
+        return IntStream.range(first, end)
+                .filter(slot -> attempts[slot] != REMOVED && visibleAts[slot] > nowMillis)
+                .filter(slot -> (attempts[slot] & DEFERRED) != 0 || (attempts[slot] & ~MARKS) > 1)
+                .limit(max)
+                .mapToObj(this::at)
+                .toList();
     }
 
     /** There must be a lease at the offset. */
@@ -155,7 +201,7 @@ final class Leases {
                 out.number(offsets[slot] - offset)
                         .number(popTimes[slot] - popTime)
                         .number(visibleAts[slot] - visibleAt)
-                        .number(attempts[slot] & ~SUSPENDED);
+                        .number(attempts[slot] & ~MARKS);
                 offset = offsets[slot];
                 popTime = popTimes[slot];
                 visibleAt = visibleAts[slot];
@@ -181,7 +227,7 @@ final class Leases {
     }
 
     private Lease at(int slot) {
-        return new Lease(offsets[slot], popTimes[slot], visibleAts[slot], attempts[slot] & ~SUSPENDED);
+        return new Lease(offsets[slot], popTimes[slot], visibleAts[slot], attempts[slot] & ~MARKS);
     }
 
     private void set(int slot, Lease lease) {
@@ -201,6 +247,7 @@ final class Leases {
                 offsets[kept] = offsets[slot];
                 popTimes[kept] = popTimes[slot];
                 visibleAts[kept] = visibleAts[slot];
+                holders[kept] = holders[slot];
                 attempts[kept++] = attempts[slot];
             }
         }
@@ -211,6 +258,7 @@ final class Leases {
         popTimes = Arrays.copyOf(popTimes, capacity);
         visibleAts = Arrays.copyOf(visibleAts, capacity);
         attempts = Arrays.copyOf(attempts, capacity);
+        holders = Arrays.copyOf(holders, capacity);
         blockExpiry = new long[capacity / BLOCK + 1];
         Arrays.fill(blockExpiry, NEVER);
         for (int slot = 0; slot < end; slot++) {

@@ -21,6 +21,7 @@ import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
@@ -39,11 +40,19 @@ public final class PopHandlers {
     private final PullObserver observer;
     private final AccessGuard guard;
     private final ExtensionPoint<LiteReceipts> lite;
-    private final PopConnections consumers = new PopConnections();
+    private final PopConsumers consumers;
+    private final UnorderedReads unordered;
 
     /** {@code observer} is notified of delivered messages. */
     public PopHandlers(
-            PopService service, PullObserver observer, AccessGuard guard, ExtensionPoint<LiteReceipts> lite) {
+            PopService service,
+            PullObserver observer,
+            AccessGuard guard,
+            ExtensionPoint<LiteReceipts> lite,
+            PopConsumers consumers,
+            UnorderedReads unordered) {
+        this.consumers = consumers;
+        this.unordered = unordered;
         this.lite = lite;
         this.guard = guard;
         this.service = service;
@@ -64,11 +73,6 @@ public final class PopHandlers {
                 .on(disk, PeekMessage.SPEC, Handler.answering((request, exchange) -> peek(request)));
     }
 
-    /** Whether a consumer of Pharos's Java client has popped for a group, and is still connected. */
-    public boolean hasConsumers(String group) {
-        return consumers.hasOpen(group);
-    }
-
     private CompletionStage<Reply> pop(PopMessage request, Exchange exchange) {
         BooleanSupplier allowed = watchRights(exchange, request.group(), request.topic());
         int bulkMessages = BulkPop.maxMessagesOf(exchange.command().ext());
@@ -76,14 +80,16 @@ public final class PopHandlers {
         int granted = isBulk && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : bulkMessages;
         CompletableFuture<Popped> result = service.pop(request, granted, exchange.connection(), allowed);
         if (isBulk) {
-            consumers.popped(request.group(), exchange.connection());
+            consumers.popped(request.group(), request.topic(), request.expression(), exchange);
         }
         if (BulkPop.sparesLastAttemptsOf(exchange.command().ext())) {
             result = result.thenCompose(popped -> spareLastAttempts(request, popped));
         }
+        unordered.popped(request, !isBulk);
+        int holder = GetPopConsumers.holderOf(PopConsumers.idOf(exchange));
         return result.thenApply(popped -> popped.deliveries().isEmpty()
                 ? nothing(PopCodes.POLLING_TIMEOUT, popped)
-                : delivered(request, isBulk, popped));
+                : delivered(request, isBulk, holder, popped));
     }
 
     /** A consumer cannot do this itself, because another message may crash it first. If it fails, the attempt counts. */
@@ -103,7 +109,7 @@ public final class PopHandlers {
         return guard.watch(exchange, Action.SUB, List.of(Resource.group(group), Resource.topic(topic)));
     }
 
-    private Reply delivered(PopMessage request, boolean isBulk, Popped popped) {
+    private Reply delivered(PopMessage request, boolean isBulk, int holder, Popped popped) {
         StringBuilder starts = new StringBuilder();
         StringBuilder offsets = new StringBuilder();
         List<Popped.Delivery> all = popped.deliveries();
@@ -113,6 +119,7 @@ public final class PopHandlers {
             for (; to < all.size() && all.get(to).queue().equals(queue); to++) {
                 bytes += all.get(to).record().size();
             }
+            service.delivered(queue, all.subList(from, to), popped.popTime(), holder);
             observer.given(queue.group(), queue.topic(), queue.queueId(), to - from, bytes);
             if (!isBulk) {
                 String prefix =
@@ -202,6 +209,10 @@ public final class PopHandlers {
                         receipt.popTime(),
                         request.invisibleMillis(),
                         request.suspend());
+        // Front ends and Pharos's client extend the time of a message that is still being processed.
+        if (expected == RenewLease.ANY && !isLite && !consumers.contains(exchange.connection())) {
+            service.deferred(queueOf(delivery), delivery.offset(), receipt.popTime());
+        }
         return changed.thenApply(visibleAt -> Reply.ok(new ChangeInvisibleTime.Answer(
                         receipt.popTime(), visibleAt - receipt.popTime(), receipt.reviveQueueId())
                 .toExt()));

@@ -30,6 +30,9 @@ final class PopQueue {
     private int pendingDeliveries;
     private int pendingExtensions;
 
+    /** Whether the last pop that a consumer has tried on this master was ordered. */
+    private boolean poppedInOrder;
+
     /** Messages whose dead letter was refused, and which go to a consumer once more. Not stored. */
     private final Set<Long> refusedDeadLetters = new HashSet<>();
 
@@ -186,6 +189,31 @@ final class PopQueue {
     /** See {@link Leases#markSuspended}. */
     synchronized boolean markSuspended(long offset, long popTime, boolean isSuspended) {
         return leases.markSuspended(offset, popTime, isSuspended);
+    }
+
+    /** Notes who has received the messages of a pop. */
+    synchronized void delivered(List<Popped.Delivery> messages, long popTime, int holder) {
+        messages.forEach(message -> leases.setHolder(message.record().queueOffset(), popTime, holder));
+    }
+
+    synchronized void setPoppedInOrder(boolean ordered) {
+        poppedInOrder = ordered;
+    }
+
+    synchronized boolean isPoppedInOrder() {
+        return poppedInOrder;
+    }
+
+    synchronized void countByHolder(long nowMillis, Map<Integer, Long> counts) {
+        leases.countByHolder(nowMillis, counts);
+    }
+
+    synchronized void markDeferred(long offset, long popTime) {
+        leases.markDeferred(offset, popTime);
+    }
+
+    synchronized List<Lease> retries(long nowMillis, int max) {
+        return leases.retries(nowMillis, max);
     }
 
     synchronized void deadLetterRefused(long offset) {

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.protocol.broker.GroupConfig;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public interface PopRules {
 
     /** See {@link PopListener#popping}. */
     default void popping(String group, String topic, String host) {}
+
+    /** Null if the group has none. */
+    default @Nullable GroupConfig settingsOf(String group) {
+        return null;
+    }
 
     /** How often a message is delivered again before it becomes a dead letter. */
     int maxRetries(String group);

@@ -49,7 +49,7 @@ public final class PopService implements MasterService {
     private static final long MAX_POLL_MILLIS = Duration.ofMinutes(2).toMillis();
     private static final long MAX_INVISIBLE_MILLIS = Duration.ofDays(30).toMillis();
     private static final int RETAINED_PER_POLL = 1_300;
-    private static final int RETAINED_PER_LEASE = 42;
+    private static final int RETAINED_PER_LEASE = 48;
     private static final int RETAINED_PER_QUEUE = 600;
     private static final int PEEK_BYTES = 256 * 1024;
 
@@ -294,6 +294,27 @@ public final class PopService implements MasterService {
 
     int maxRetries(String group) {
         return context.rules().maxRetries(group);
+    }
+
+    /** Notes who has received some messages of a queue. */
+    void delivered(GroupQueue key, List<Popped.Delivery> messages, long popTime, int holder) {
+        PopQueue queue = context.state().find(key);
+        if (queue != null) {
+            queue.delivered(messages, popTime, holder);
+        }
+    }
+
+    /** Notes that a delivery waits for a retry, as far as the broker can tell. */
+    void deferred(GroupQueue key, long offset, long popTime) {
+        PopQueue queue = context.state().find(key);
+        if (queue != null) {
+            queue.markDeferred(offset, popTime);
+        }
+    }
+
+    /** What tools may know about the leases. */
+    public LeaseReports reports() {
+        return new LeaseReports(context);
     }
 
     /** Refuses the renewal of a lease whose invisible time the consumer has changed. */

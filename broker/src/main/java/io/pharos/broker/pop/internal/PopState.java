@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,10 @@ final class PopState {
     @Nullable
     PopQueue find(GroupQueue queue) {
         return of(queue.groupTopic()).get(queue.queueId());
+    }
+
+    void forEach(BiConsumer<GroupQueue, PopQueue> action) {
+        queues.forEach((key, byId) -> byId.forEach((queueId, queue) -> action.accept(key.queue(queueId), queue)));
     }
 
     boolean hasAny(Predicate<GroupTopic> which) {

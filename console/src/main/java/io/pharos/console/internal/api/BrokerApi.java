@@ -76,7 +76,7 @@ final class BrokerApi {
     }
 
     private List<Outcome> drain(Input input) {
-        input.allow("handover", "force", "ignoreGroups", "ignoreTopics", "deadlineMinutes");
+        input.allow("handover", "force", "ignoreGroups", "ignoreTopics", "ignoreEndpoints", "deadlineMinutes");
         Duration deadline =
                 Duration.ofMinutes(input.integer("deadlineMinutes", 1, MAX_DEADLINE_MINUTES, DEFAULT_DEADLINE_MINUTES));
         BrokerClient broker = broker(writer, input);
@@ -87,7 +87,8 @@ final class BrokerApi {
                 input.flag("force"),
                 groups,
                 Set.copyOf(input.list("ignoreTopics")),
-                DrainOptions.DEFAULT_QUIET_PERIOD);
+                DrainOptions.DEFAULT_QUIET_PERIOD,
+                Set.copyOf(input.list("ignoreEndpoints")));
         Drain drain = new Drain(broker, options);
         DrainPlan plan = Input.at("ignoreTopics", drain::plan);
         drain.requireAllowed(plan);

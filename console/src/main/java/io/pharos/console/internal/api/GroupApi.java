@@ -5,6 +5,7 @@ import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -15,6 +16,7 @@ import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,36 @@ final class GroupApi {
                                         .preview(),
                                 List.of())));
         routes.change(HandlerType.POST, "/api/groups/{group}/reset", this::reset);
+        routes.change(HandlerType.POST, "/api/groups", this::create);
+        routes.change(HandlerType.PATCH, "/api/groups/{group}", this::update);
         routes.change(HandlerType.DELETE, "/api/groups/{group}", this::delete);
+    }
+
+    private List<Outcome> create(Input input) {
+        String name = input.allow("name", "maxRetries", "ordered", "cluster").required("name");
+        Input.check("name", () -> ResourceNames.checkGroup(name));
+        GroupChange settings = settings(input);
+        return ApiException.requireSuccess(
+                Input.at("cluster", () -> new GroupAdmin(writer).create(scope(input), name, settings)), "name");
+    }
+
+    private List<Outcome> update(Input input) {
+        GroupChange change = settings(input.allow("maxRetries", "ordered", "cluster"));
+        if (change.isEmpty()) {
+            throw new ApiException(400, null, "give at least one setting to change");
+        }
+        return new GroupAdmin(writer).update(scope(input), input.path("group"), change);
+    }
+
+    private static GroupChange settings(Input input) {
+        return new GroupChange(
+                input.integer("maxRetries", 0, Integer.MAX_VALUE),
+                input.has("ordered") ? Boolean.valueOf(input.flag("ordered")) : null,
+                Map.of());
+    }
+
+    private static Scope scope(Input input) {
+        return new Scope(input.text("cluster"), List.of());
     }
 
     private List<Outcome> delete(Input input) {

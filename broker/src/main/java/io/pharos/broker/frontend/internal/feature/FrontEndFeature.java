@@ -1,6 +1,7 @@
 package io.pharos.broker.frontend.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.client;
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
 import static io.pharos.broker.request.internal.RequestDescriptor.replica;
 
@@ -14,8 +15,10 @@ import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.EnteringClients;
 import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.frontend.internal.TraceWriter;
 import io.pharos.broker.group.Groups;
@@ -37,6 +40,10 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.access.ForwardRequest;
+import io.pharos.protocol.internal.grpc.ListGrpcClients;
+import io.pharos.protocol.internal.grpc.ReconnectGrpcClients;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Gate;
@@ -71,6 +78,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private final Forwarding forwarding;
     private final @Nullable Supplier<Credential> peerCredential;
     private final TraceWriter traces;
+    private final EnteringClients entering;
     private final Clients clients;
     private final ClusterClient cluster;
     private final CompletableFuture<RemotingServer> server;
@@ -96,6 +104,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         config = context.config();
         timer = context.timer();
         clock = context.clock();
+        entering = new EnteringClients(clock);
         memory = context.memory();
         this.topics = topics;
         this.groups = groups;
@@ -131,10 +140,40 @@ public final class FrontEndFeature implements Feature, BrokerCore {
             broker.requests(call.on(FrontEndFeature::resources).onAnyReplica())
                     .onEventLoop(call.spec(), Handler.answering((request, exchange) -> Reply.OK));
         }
+        broker.requests(
+                        query(ListGrpcClients.SPEC),
+                        operator(ReconnectGrpcClients.SPEC, Action.UPDATE).onAnyReplica())
+                .on(
+                        broker.pool(Pool.ADMIN),
+                        ListGrpcClients.SPEC,
+                        Handler.answering((request, exchange) ->
+                                Reply.ok(new ListGrpcClients.Answer(advertisedEndpoints(), entering.list()).encode())))
+                .on(broker.pool(Pool.ADMIN), ReconnectGrpcClients.SPEC, Handler.answering((request, exchange) -> {
+                    entering.reconnect(request.endpoint());
+                    return Reply.OK;
+                }));
         broker.onStop(StopStage.DISCONNECT, report -> {
             stopGrpc.run();
             cluster.close();
         });
+    }
+
+    private List<String> advertisedEndpoints() {
+        GetGrpcEndpoint.Answer own = grpcEndpoint("");
+        return own.port() == 0
+                ? List.of()
+                : Stream.concat(
+                                Stream.of(own.host() + ":" + own.port()),
+                                Networks.addresses(own.networks()).values().stream())
+                        .toList();
+    }
+
+    /** The request as a broker decodes it, without the fields that it has no place for. */
+    private static Request decoded(Request request) {
+        if (request instanceof NamedPop named) {
+            return named.pop();
+        }
+        return request instanceof RenewLease renewal ? renewal.change() : request;
     }
 
     private static List<Resource> resources(GrpcCall call) {
@@ -146,8 +185,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
 
     @Override
     public CompletionStage<Reply> dispatch(VerifiedConnection client, Request request, Language language) {
-        // A renewal's condition is a field that the decoded request has no place for.
-        return request instanceof RenewLease
+        return request instanceof NamedPop || request instanceof RenewLease
                 ? server.join()
                         .serve(client, Command.request(request.spec().code(), 0, request.toExt(), request.body()))
                 : server.join().serve(client, request, language);
@@ -164,7 +202,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     @Override
     public CompletableFuture<Command> forward(
             VerifiedConnection client, String address, Request request, Duration timeout) {
-        rights.checkForwarded(client, request);
+        rights.checkForwarded(client, decoded(request));
         return forwarding.call(client, address, request, timeout);
     }
 
@@ -216,6 +254,11 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     @Override
     public TraceWriter traces() {
         return traces;
+    }
+
+    @Override
+    public EnteringClients enteringClients() {
+        return entering;
     }
 
     @Override

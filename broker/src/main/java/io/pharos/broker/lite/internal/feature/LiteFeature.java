@@ -129,7 +129,7 @@ public final class LiteFeature implements Feature, LiteRules {
                         new LogLimiter(context.clock(), "lite topics", Duration.ofSeconds(10), 100),
                         storage.state().snapshots()::touch));
         admin = new LiteAdmin(service);
-        handlers = new LiteHandlers(service, peers.statistics, context.guard());
+        handlers = new LiteHandlers(service, peers.statistics, context.guard(), peers.pops.consumers());
     }
 
     @Override

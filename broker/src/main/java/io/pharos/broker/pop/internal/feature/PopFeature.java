@@ -24,11 +24,13 @@ import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.pop.internal.AssignmentHandlers;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.pop.internal.LiteReceipts;
+import io.pharos.broker.pop.internal.PopConsumers;
 import io.pharos.broker.pop.internal.PopHandlers;
 import io.pharos.broker.pop.internal.PopListener;
 import io.pharos.broker.pop.internal.PopRules;
 import io.pharos.broker.pop.internal.PopService;
 import io.pharos.broker.pop.internal.RequestModes;
+import io.pharos.broker.pop.internal.UnorderedReads;
 import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
@@ -74,7 +76,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Pop consumption, and the request modes and assignments that lead to it. */
 public final class PopFeature implements Feature, PopRules, PopProgress, LagFacts.Pops {
-    /** A lease takes 28 to 42 bytes. One group may hold half of all: a million on the default heap. */
+    /** A lease takes 32 to 48 bytes. One group may hold half of all: a million on the default heap. */
     private static final int HEAP_PER_LEASE = 120;
 
     private static final int HEAP_PER_QUEUE = 2_048;
@@ -94,6 +96,8 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
     private final PopService service;
     private final RequestModes modes;
     private final PopHandlers handlers;
+    private final PopConsumers consumers = new PopConsumers();
+    private final UnorderedReads unordered;
     private final ExtensionPoint<LiteReceipts> lite = new ExtensionPoint<>(LiteReceipts.class);
     private final ExtensionPoint<PopListener> listeners = new ExtensionPoint<>(PopListener.class);
 
@@ -146,7 +150,8 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
                         pull.filters(),
                         limits,
                         context.logLimiter()));
-        handlers = new PopHandlers(service, statistics, context.guard(), lite);
+        unordered = new UnorderedReads(topics::find, groups::find, context.clock(), context.logLimiter());
+        handlers = new PopHandlers(service, statistics, context.guard(), lite, consumers, unordered);
         modes = new RequestModes(
                 config.get().configFolder().resolve("messageRequestMode.json"), FileOps.system(), storage.state());
     }
@@ -158,6 +163,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
         broker.masterService(service);
 
         enterRequests(broker);
+        new PopReports(clients.registry(), consumers, service.reports(), unordered).enter(broker);
 
         // A group may move between pull and pop, so the earlier features ask pop about it.
         broker.extend(PopProgress.class, this);
@@ -236,6 +242,10 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
     /** Returns a topic, or throws {@link RequestFailed} if a group may not read it. */
     public TopicConfig checkReadable(String group, String topic) {
         return pullRules.checkReadable(group, topic, null, store);
+    }
+
+    public PopConsumers consumers() {
+        return consumers;
     }
 
     public PopService service() {
@@ -338,7 +348,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
 
     @Override
     public boolean hasConsumers(String group) {
-        return handlers.hasConsumers(group);
+        return consumers.hasOpen(group);
     }
 
     /** Whether Apache RocketMQ's push consumers of a group are told to pop from a topic. */
@@ -381,6 +391,11 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
     @Override
     public boolean readsYoungQueuesWhole() {
         return config.get().get(BrokerKeys.INIT_POP_OFFSET_BY_CHECK_MSG_IN_MEM);
+    }
+
+    @Override
+    public @Nullable GroupConfig settingsOf(String group) {
+        return groups.find(group);
     }
 
     @Override

@@ -24,6 +24,7 @@ const kindNames = () => ({
     timer: t("Timer messages"),
     transaction: t("Transactions"),
     pop: t("Popped messages"),
+    grpc_client: t("gRPC clients"),
 });
 
 /** @param {{broker: string, onClose: () => void}} props */
@@ -56,6 +57,7 @@ function StartDrain({ broker, onClose }) {
             "div.columns",
             field({ name: "ignoreGroups", label: t("Do not wait for groups"), hint: optional }),
             field({ name: "ignoreTopics", label: t("Do not wait for topics"), hint: optional }),
+            field({ name: "ignoreEndpoints", label: t("Do not wait for gRPC endpoints"), hint: optional }),
         ),
         field({
             name: "handover",

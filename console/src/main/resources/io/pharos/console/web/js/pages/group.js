@@ -9,6 +9,7 @@ import { badge, card, meter, page, stats, tabs } from "../ui/parts.js";
 import { banner, emptyState, loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
 import { DeadLetters } from "./dead-letters.js";
+import { EditGroup } from "./group-dialogs.js";
 import { groupStatus, memberCount } from "./groups.js";
 import { forgetAction, skipAction } from "./repairs.js";
 import { ResetOffsets } from "./reset.js";
@@ -101,6 +102,7 @@ function members(group) {
         { title: t("Client ID"), cell: (member) => known(member.clientId, (id) => el("span.mono", id)) },
         { title: t("Address"), cell: (member) => known(member.address, (address) => el("span.mono", address)) },
         { title: t("Language"), cell: (member) => known(member.language, (name) => badge("plain", name)) },
+        { title: t("Held messages"), class: "number", cell: ({ held }) => (held === null ? none() : number(held)) },
     ]);
     const subscriptions = table(Object.entries(group.subscriptions), [
         { title: t("Topic"), cell: ([topic]) => topicLink(topic) },
@@ -144,6 +146,7 @@ export function Group({ name, tab }) {
             path: base,
             list: "/groups",
         }),
+        action({ label: t("Edit"), icon: "edit", dialog: (onClose) => h(EditGroup, { group: current, onClose }) }),
         unread.length > 0 && forgetAction(name, [...new Set(unread)]),
         topics.length > 0 &&
             action({
@@ -174,6 +177,9 @@ export function Group({ name, tab }) {
                   : queues(group),
         ];
     };
-    const badges = current && groupStatus(current.members.length, current.findings.length, complete);
+    const badges = current && [
+        groupStatus(current.members.length, current.findings.length, complete),
+        current.ordered && badge("info", t("Ordered group")),
+    ];
     return page({ title: name, parent: [t("Consumer groups"), "/groups"], badges, actions }, loaded(resource, content));
 }

@@ -1,11 +1,14 @@
+import { h } from "preact";
 import { el } from "../dom.js";
 import { count, none } from "../format.js";
 import { t } from "../i18n.js";
 import { path } from "../router.js";
+import { action } from "../ui/dialog.js";
 import { listing, useListing } from "../ui/listing.js";
 import { badge, chips, meter, page } from "../ui/parts.js";
 import { emptyState } from "../ui/states.js";
 import { table } from "../ui/table.js";
+import { CreateGroup } from "./group-dialogs.js";
 
 /**
  * @param {number} members
@@ -44,8 +47,14 @@ function groupTable({ groups, failures }) {
 export function Groups() {
     /** @type {Resource<Api.Groups>} */
     const resource = useListing("/groups");
+    const create = action({
+        label: t("Create group"),
+        icon: "plus",
+        style: "primary",
+        dialog: (onClose) => h(CreateGroup, { onClose }),
+    });
     return page(
-        { title: t("Consumer groups") },
+        { title: t("Consumer groups"), actions: create },
         listing(resource, {
             search: t("Search groups"),
             showAll: t("Show system groups"),

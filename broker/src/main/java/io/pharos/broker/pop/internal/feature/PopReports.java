@@ -1,0 +1,63 @@
+package io.pharos.broker.pop.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.Member;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.pop.internal.LeaseReports;
+import io.pharos.broker.pop.internal.PopConsumers;
+import io.pharos.broker.pop.internal.UnorderedReads;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.pop.GetPopConsumers;
+import io.pharos.protocol.internal.pop.ListPopRetries;
+import io.pharos.remoting.Handler;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The requests by which tools see pop consumers and their retries. */
+record PopReports(Clients clients, PopConsumers consumers, LeaseReports leases, UnorderedReads unordered) {
+    void enter(Contributions broker) {
+        broker.requests(query(GetPopConsumers.SPEC), operator(ListPopRetries.SPEC, Action.GET))
+                .on(
+                        broker.pool(Pool.ADMIN),
+                        GetPopConsumers.SPEC,
+                        Handler.answering(
+                                (request, exchange) -> Reply.ok(describe().encode())))
+                .on(
+                        broker.pool(Pool.ADMIN),
+                        ListPopRetries.SPEC,
+                        Handler.answering((request, exchange) -> Reply.ok(ListPopRetries.encode(leases.retries()))));
+    }
+
+    /** A gRPC consumer is a member only where its calls enter, which may be a slave. */
+    private GetPopConsumers.Answer describe() {
+        List<GetPopConsumers.Consumer> all = new ArrayList<>(consumers.list());
+        clients.groups()
+                .forEach((name, group) -> group.members().stream()
+                        .filter(member ->
+                                "CONSUME_POP".equals(member.membership().consumeType()))
+                        .forEach(member -> {
+                            if (member.subscriptions().isEmpty()) {
+                                all.add(describe(name, member, "", ""));
+                            }
+                            member.subscriptions()
+                                    .forEach((topic, subscription) ->
+                                            all.add(describe(name, member, topic, subscription.expression())));
+                        }));
+        return new GetPopConsumers.Answer(all, leases.held(), unordered.list());
+    }
+
+    private static GetPopConsumers.Consumer describe(String group, Member member, String topic, String expression) {
+        return new GetPopConsumers.Consumer(
+                group,
+                member.clientId(),
+                member.connection().peer(),
+                String.valueOf(member.language()),
+                topic,
+                expression);
+    }
+}

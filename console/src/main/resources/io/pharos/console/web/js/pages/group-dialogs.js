@@ -1,0 +1,54 @@
+import { change } from "../api.js";
+import { t } from "../i18n.js";
+import { navigate, path } from "../router.js";
+import { clusterField } from "../ui/cluster-field.js";
+import { formDialog } from "../ui/dialog.js";
+import { field } from "../ui/form.js";
+import { toast } from "../ui/toast.js";
+
+/** @import { Closable } from "../ui/dialog.js" */
+
+/** @param {string} hint */
+const retriesField = (hint) =>
+    field({ name: "maxRetries", label: t("Retry limit"), hint, attributes: { inputMode: "numeric" } });
+
+/** @param {boolean} initial */
+const orderedField = (initial) =>
+    field({
+        name: "ordered",
+        label: t("Ordered group"),
+        type: "checkbox",
+        initial,
+        hint: t("gRPC consumers receive each queue in order, as a FIFO topic needs."),
+    });
+
+/** @param {Closable} props */
+export function CreateGroup({ onClose }) {
+    /** @param {FormValues} values */
+    const onSubmit = async (values) => {
+        await change("POST", "/groups", values);
+        navigate(path`/groups/${values.name}`);
+    };
+    return formDialog(
+        { title: t("Create group"), submit: t("Create"), onSubmit, onClose },
+        field({ name: "name", label: t("Name"), hint: t("Letters, digits and the characters _ - % |") }),
+        clusterField(),
+        retriesField(t("Optional. The default is 16.")),
+        orderedField(false),
+    );
+}
+
+/** @param {Closable & {group: Api.Group}} props */
+export function EditGroup({ group, onClose }) {
+    /** @param {FormValues} values */
+    const onSubmit = async (values) => {
+        await change("PATCH", path`/groups/${group.name}`, { ...values, ordered: values.ordered ?? "false" });
+        toast(t("Updated group {0}", group.name));
+    };
+    return formDialog(
+        { title: t("Edit {0}", group.name), submit: t("Save"), onSubmit, onClose },
+        clusterField(),
+        retriesField(t("Leave empty to keep it.")),
+        orderedField(group.ordered),
+    );
+}
