@@ -1,5 +1,6 @@
 // Apache RocketMQ's Node.js client. It takes the same orders as GrpcAgent.java.
 import { createInterface } from "node:readline";
+import { setTimeout } from "node:timers/promises";
 import { ConsumeResult, FilterExpression, Producer, PushConsumer, SimpleConsumer } from "rocketmq-client-nodejs";
 
 /** @typedef {import("rocketmq-client-nodejs").MessageView} MessageView */
@@ -27,6 +28,36 @@ await producer.startup();
 
 /** @type {Map<string, {consumer: PushConsumer, seen: string[]}>} */
 const pushing = new Map();
+
+/** @type {Map<string, string[]>} */
+const arrivals = new Map();
+
+/**
+ * @param {string} group
+ * @param {MessageView} message
+ */
+function arrived(group, message) {
+  const all = arrivals.get(group) ?? [];
+  arrivals.set(group, all);
+  all.push(`${Date.now()} ${message.body}`);
+}
+
+/**
+ * @param {string} group
+ * @param {SimpleConsumer} consumer
+ */
+async function consumeForEver(group, consumer) {
+  for (;;) {
+    try {
+      for (const message of await consumer.receive(16, 10_000)) {
+        arrived(group, message);
+        await consumer.ack(message);
+      }
+    } catch {
+      await setTimeout(100);
+    }
+  }
+}
 
 /** @param {MessageView} message */
 function describe(message) {
@@ -98,6 +129,7 @@ const orders = {
       messageListener: {
         consume(message) {
           seen.push(describe(message));
+          arrived(group, message);
           return message.body.toString().startsWith("fail") ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
         },
       },
@@ -105,6 +137,18 @@ const orders = {
     await consumer.startup();
     pushing.set(group, { consumer, seen });
     return [];
+  },
+
+  async consume(group, topic) {
+    const subscriptions = new Map([[topic, "*"]]);
+    const consumer = new SimpleConsumer({ ...connection, consumerGroup: group, subscriptions, awaitDuration: 20_000 });
+    await consumer.startup();
+    void consumeForEver(group, consumer);
+    return [];
+  },
+
+  async arrivals(group) {
+    return arrivals.get(group) ?? [];
   },
 
   async pushed(group) {

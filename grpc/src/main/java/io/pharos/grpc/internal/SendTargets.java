@@ -70,10 +70,13 @@ final class SendTargets {
     /** {@code hasKeys} is whether a message of the call has a message group or a lite topic. */
     CompletableFuture<Candidates> candidates(String topic, @Nullable TopicConfig own, boolean hasKeys) {
         boolean needsRoute = hasKeys || own == null;
-        return (needsRoute ? core.cluster().cachedRoute(topic) : brokers.recentRoute(topic)).thenCompose(route -> {
-            Candidates all = new Candidates(topic, own, route, Set.of());
-            return needsRoute || isSpread(all) ? withExclusions(all) : CompletableFuture.completedFuture(all);
-        });
+        // After a pause, a key must not follow an old route once more, and then overtake that message.
+        CompletableFuture<Optional<TopicRoute>> recent = brokers.recentRoute(topic);
+        return (needsRoute ? recent.thenCompose(refreshed -> core.cluster().cachedRoute(topic)) : recent)
+                .thenCompose(route -> {
+                    Candidates all = new Candidates(topic, own, route, Set.of());
+                    return needsRoute || isSpread(all) ? withExclusions(all) : CompletableFuture.completedFuture(all);
+                });
     }
 
     private CompletableFuture<Candidates> withExclusions(Candidates all) {

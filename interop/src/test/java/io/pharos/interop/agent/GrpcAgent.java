@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
@@ -35,6 +37,7 @@ public final class GrpcAgent {
     private final Producer producer;
     private final LiteOrders lite;
     private final Map<String, List<String>> pushed = new HashMap<>();
+    private final Map<String, List<String>> arrivals = new ConcurrentHashMap<>();
 
     /** The body of the transaction that is being committed or rolled back. A check must not overtake that call. */
     private volatile String ending = "";
@@ -96,6 +99,9 @@ public final class GrpcAgent {
             case "pushed" -> {
                 return List.copyOf(pushed.get(words.get(1)));
             }
+            case "arrivals" -> {
+                return List.copyOf(arrivalsOf(words.get(1)));
+            }
             case "lite" -> {
                 return lite.carryOut(words.subList(1, words.size()));
             }
@@ -105,6 +111,7 @@ public final class GrpcAgent {
                 producer.send(message(words.get(1), words.get(2))
                         .setPriority(Integer.parseInt(words.get(3)))
                         .build());
+            case "consume" -> consume(words.get(1), words.get(2));
             case "push" -> push(words.get(1), words.get(2));
             default -> throw new IllegalArgumentException(words.toString());
         }
@@ -163,6 +170,38 @@ public final class GrpcAgent {
         return seen;
     }
 
+    private List<String> arrivalsOf(String group) {
+        return arrivals.computeIfAbsent(group, name -> new CopyOnWriteArrayList<>());
+    }
+
+    private void arrived(String group, MessageView message) {
+        arrivalsOf(group).add(System.currentTimeMillis() + " " + StandardCharsets.UTF_8.decode(message.getBody()));
+    }
+
+    private void consume(String group, String topic) throws ClientException {
+        SimpleConsumer consumer = provider.newSimpleConsumerBuilder()
+                .setClientConfiguration(connection)
+                .setConsumerGroup(group)
+                .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
+                .setAwaitDuration(Duration.ofSeconds(20))
+                .build();
+        Thread thread = new Thread(() -> {
+            while (true) {
+                try {
+                    for (MessageView message : consumer.receive(16, Duration.ofSeconds(10))) {
+                        arrived(group, message);
+                        consumer.ack(message);
+                    }
+                } catch (ClientException | RuntimeException failure) {
+                    // An application goes on too.
+                    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+                }
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
     private void push(String group, String topic) throws ClientException {
         List<String> seen = new CopyOnWriteArrayList<>();
         pushed.put(group, seen);
@@ -173,6 +212,7 @@ public final class GrpcAgent {
                 .setMessageListener(message -> {
                     String text = describe(message);
                     seen.add(text);
+                    arrived(group, message);
                     return text.startsWith("fail") ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
                 })
                 .build();

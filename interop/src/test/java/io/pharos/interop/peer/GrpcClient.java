@@ -1,6 +1,8 @@
 package io.pharos.interop.peer;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A released gRPC client in its own process. Received messages are described as
@@ -66,6 +68,20 @@ public final class GrpcClient {
 
     public List<String> pushed(String group) {
         return order("pushed", group);
+    }
+
+    /** Starts a simple consumer that awaits 20 s in each receive, and acknowledges everything. */
+    public void consume(String group, String topic) {
+        order("consume", group, topic);
+    }
+
+    /** When each body first reached a group's running consumer, in milliseconds since 1970 and in that order. */
+    public Map<String, Long> firstArrivals(String group) {
+        Map<String, Long> first = new LinkedHashMap<>();
+        order("arrivals", group)
+                .forEach(line -> first.putIfAbsent(
+                        line.substring(line.indexOf(' ') + 1), Long.valueOf(line.substring(0, line.indexOf(' ')))));
+        return first;
     }
 
     public LiteClient lite() {
