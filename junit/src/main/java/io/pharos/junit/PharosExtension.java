@@ -32,6 +32,7 @@ public final class PharosExtension
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<String, Consumer<Servers>> creations = new LinkedHashMap<>();
     private boolean lastsWholeRun;
+    private boolean servesGrpc;
     private @Nullable Servers servers;
 
     /** The run, or the outermost class or test, that uses the servers. */
@@ -43,6 +44,15 @@ public final class PharosExtension
             throw new IllegalStateException("the broker is running; call withSetting where the extension is declared");
         }
         settings.put(key, value);
+        return this;
+    }
+
+    /** Makes the broker serve the gRPC API at {@link #grpcEndpoint}, before the start. It needs Netty 4.2. */
+    public synchronized PharosExtension withGrpc() {
+        if (servers != null && !servesGrpc) {
+            throw new IllegalStateException("the broker is running; call withGrpc where the extension is declared");
+        }
+        servesGrpc = true;
         return this;
     }
 
@@ -71,11 +81,20 @@ public final class PharosExtension
      * @throws IllegalArgumentException if the broker refuses it
      */
     public synchronized PharosExtension withGroup(String name, int maxRetries, Map<String, String> attributes) {
+        return createGroup(name, maxRetries, false, attributes);
+    }
+
+    /** As {@link #withGroup}, for a group whose gRPC consumers receive each queue in order. */
+    public synchronized PharosExtension withOrderedGroup(String name, int maxRetries, Map<String, String> attributes) {
+        return createGroup(name, maxRetries, true, attributes);
+    }
+
+    private PharosExtension createGroup(String name, int maxRetries, boolean ordered, Map<String, String> attributes) {
         if (maxRetries < 0) {
             throw new IllegalArgumentException("maxRetries is " + maxRetries + "; use 0 or more");
         }
         Map<String, String> copy = Map.copyOf(attributes);
-        return create("group " + name, started -> started.createGroup(name, maxRetries, copy));
+        return create("group " + name, started -> started.createGroup(name, maxRetries, ordered, copy));
     }
 
     private PharosExtension create(String resource, Consumer<Servers> creation) {
@@ -99,6 +118,19 @@ public final class PharosExtension
     /** The name server's {@code host:port}, for any client. */
     public String nameServer() {
         return running().nameServer.address();
+    }
+
+    /**
+     * The {@code host:port} for gRPC clients.
+     *
+     * @throws IllegalStateException without {@link #withGrpc}
+     */
+    public String grpcEndpoint() {
+        int port = running().grpcPort;
+        if (port == 0) {
+            throw new IllegalStateException("the broker serves no gRPC; call withGrpc where the extension is declared");
+        }
+        return "127.0.0.1:" + port;
     }
 
     /** A connected client. It is closed, with its producers and consumers, when the servers stop. */
@@ -127,7 +159,7 @@ public final class PharosExtension
         if (servers != null) {
             return servers;
         }
-        Servers started = new Servers(settings);
+        Servers started = new Servers(settings, servesGrpc);
         try {
             creations.values().forEach(creation -> creation.accept(started));
         } catch (RuntimeException failure) {

@@ -61,10 +61,14 @@ final class Servers implements AutoCloseable {
     final NameServer nameServer;
     final Broker broker;
     final PharosClient client;
+
+    /** 0 without gRPC. */
+    final int grpcPort;
+
     private final RemotingClient admin;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-    Servers(Map<String, String> settings) {
+    Servers(Map<String, String> settings, boolean servesGrpc) {
         try {
             Path directory = Files.createTempDirectory("pharos-junit");
             opened.push(() -> delete(directory));
@@ -86,7 +90,10 @@ final class Servers implements AutoCloseable {
             flags.put("namesrvAddr", nameServer.address());
             flags.put("storePathRootDir", directory.resolve("broker").toString());
             flags.putAll(settings);
+            // It is closed after the broker, which still loads classes while it stops.
+            GrpcLoader grpc = servesGrpc ? keep(GrpcLoader.unpack(directory.resolve("grpc"))) : null;
             broker = keep(startBroker(flags, clock));
+            grpcPort = grpc == null ? 0 : grpc.serve(broker.core());
             admin = keep(new RemotingClient(
                     "pharos-junit", RemotingClientConfig.DEFAULT, Clock.system(), keep(new EventLoop("pharos-junit"))));
             client = keep(PharosClient.builder(nameServer.address())
@@ -129,7 +136,7 @@ final class Servers implements AutoCloseable {
         awaitRoute(name, queues);
     }
 
-    void createGroup(String name, int maxRetries, Map<String, String> attributes) {
+    void createGroup(String name, int maxRetries, boolean ordered, Map<String, String> attributes) {
         GroupConfig defaults = GroupConfig.of(name);
         create(
                 "group",
@@ -138,7 +145,7 @@ final class Servers implements AutoCloseable {
                         defaults.consumeEnable(),
                         defaults.consumeFromMinEnable(),
                         defaults.consumeBroadcastEnable(),
-                        defaults.consumeMessageOrderly(),
+                        ordered,
                         defaults.retryQueueNums(),
                         maxRetries,
                         defaults.brokerId(),

@@ -72,7 +72,8 @@ final class Receiving {
                     "too many receives are open, or their responses have not been read; read them, or raise PHAROS_HEAP");
         }
         Renewals renewals = request.getAutoRenew() ? sessions.renewalsOf(caller) : null;
-        String attemptId = pops.terms().ordered() ? pops.terms().attemptId() : null;
+        String attemptId =
+                pops.terms().ordered() || pops.lite() != null ? pops.terms().attemptId() : null;
         // A lite simple consumer only ever names the first broker of its route.
         boolean namesBroker = pops.lite() == null || request.getAutoRenew();
         TopicReceives.Options options = new TopicReceives.Options(

@@ -65,7 +65,7 @@ final class Renewals {
         return held.size();
     }
 
-    /** {@code attemptId} is that of an ordered receive, else null. */
+    /** {@code attemptId} is that of an ordered or lite receive, else null. */
     void add(String handle, Handles.Receipt receipt, @Nullable String attemptId) {
         if (held.put(handle, new Held(receipt, attemptId, clock.monotonicNanos())) == null) {
             total.incrementAndGet();

@@ -23,6 +23,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
@@ -339,6 +340,24 @@ class GrpcAccessTest {
 
         assertStatus(commit(owner, stream.next()), Code.OK, "");
         assertThat(spying.responses).isEmpty();
+    }
+
+    /** A release is a renewal with a short time. */
+    @Test
+    void renewalsReachAnotherGroup() throws Exception {
+        GrpcRig front = broker("front");
+        addUser("owner", OWNER);
+        Channel owner = connect(front, "owner");
+        await().untilAsserted(() -> assertStatus(send(owner, message("held")), Code.OK, ""));
+        assertThat(receive(owner, receiveRequest(0, 60_000).setAutoRenew(true)).bodies())
+                .containsExactly("held");
+
+        NotifyClientTerminationRequest leaving = NotifyClientTerminationRequest.newBuilder()
+                .setGroup(GrpcRig.GROUP)
+                .build();
+        assertStatus(GrpcRig.stub(owner).notifyClientTermination(leaving).getStatus(), Code.OK, "");
+
+        assertThat(receive(owner, receiveRequest(60_000, 50_000)).bodies()).containsExactly("held");
     }
 
     @Test

@@ -43,8 +43,8 @@ class ManualSamplesTest {
     private static final Pattern SAMPLE = Pattern.compile("(?ms)^ *```java\n(.*?)^ *```");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** {@link SpringGuideTest} and {@code ApiGuideTest} build and run the complete programs of these pages. */
-    private static final Set<String> PAGES_WITH_PROGRAMS = Set.of("spring-boot.md", "api.md");
+    /** {@link SpringGuideTest}, {@code ApiGuideTest} and {@code GrpcStandaloneTest} build and run the complete programs of these pages. */
+    private static final Set<String> PAGES_WITH_PROGRAMS = Set.of("spring-boot.md", "api.md", "grpc-languages.md");
 
     private static final String IMPORTS = """
             import static org.junit.jupiter.api.Assertions.*;

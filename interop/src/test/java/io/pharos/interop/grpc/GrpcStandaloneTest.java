@@ -10,6 +10,10 @@ import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.Standalone;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,5 +78,22 @@ class GrpcStandaloneTest extends GrpcClientCases {
                 .contains("hello from Node.js")
                 .doesNotContain("from Java");
         peers.checkNodeSources();
+    }
+
+    @Test
+    void theGuideShowsTheExamplesThatRunHere() throws IOException {
+        String java = Files.readString(Path.of("../examples/src/main/java/io/pharos/examples/GrpcQuickstart.java"));
+
+        assertThat(Path.of("../docs/applications/grpc-languages.md"))
+                .content(StandardCharsets.UTF_8)
+                .contains(
+                        java.substring(java.indexOf("import ")),
+                        Files.readString(Path.of("../examples/grpc-node/quickstart.js")));
+    }
+
+    /** The second receive gets nothing, because the group is ordered and the first message is unacknowledged. */
+    @Test
+    void theJUnitExtensionServesTheJavaSdkInItsOwnJvm() throws Exception {
+        assertThat(peers.extensionExample()).contains("received first#1 first#2.");
     }
 }

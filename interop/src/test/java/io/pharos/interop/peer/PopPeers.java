@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,26 @@ public final class PopPeers {
     public String javaExample(String endpoint) throws IOException, InterruptedException {
         return outputOf(startJava(
                 "../examples/target/classes", "io.pharos.examples.GrpcQuickstart", endpoint, true, List.of()));
+    }
+
+    /** Runs {@code GrpcExtensionAgent} with an application's class path: the SDK, and none of the server's gRPC libraries. */
+    public String extensionExample() throws IOException, InterruptedException {
+        String classpath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(
+                        entry -> !entry.matches(
+                                ".*/(io/grpc|io/perfmark|com/google/(protobuf|guava|code/gson)|rocketmq-proto|netty-codec-http2?)/.*"))
+                .sorted(Comparator.comparing(entry -> !entry.contains("rocketmq-client-java")))
+                .map(entry -> Path.of(entry).toAbsolutePath().toString())
+                .collect(Collectors.joining(File.pathSeparator));
+        ChildJvm child = ChildJvm.start(
+                new ChildJvm.Launch(
+                        lab.home("grpc-extension"),
+                        classpath,
+                        List.of(),
+                        "io.pharos.interop.agent.GrpcExtensionAgent",
+                        List.of()),
+                true);
+        return outputOf(lab.keep(child, child::close));
     }
 
     /** Runs the Node.js example, and returns its output. */

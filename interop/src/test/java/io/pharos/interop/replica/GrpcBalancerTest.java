@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.GroupChange;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.Lab;
@@ -82,8 +88,8 @@ class GrpcBalancerTest {
         startGroup("b", REPLICAS);
         String master = awaitMaster("a", REPLICAS);
         awaitMaster("b", REPLICAS);
-        pharos("topic create plain -q 2");
-        pharos("topic create fifo -q 2 --attribute message.type=FIFO");
+        createTopic(PLAIN, Map.of());
+        createTopic(FIFO, Map.of("message.type", "FIFO"));
 
         try (TcpBalancer balancer = new TcpBalancer(() -> List.copyOf(grpcPorts))) {
             PopPeers peers = new PopPeers(lab);
@@ -163,8 +169,8 @@ class GrpcBalancerTest {
         Application(String name, GrpcClient client) {
             this.name = name;
             this.client = client;
-            pharos("group create " + name + "-" + PLAIN);
-            pharos("group create " + name + "-" + FIFO + " --ordered");
+            createGroup(name + "-" + PLAIN, false);
+            createGroup(name + "-" + FIFO, true);
             Inspector.eventually("the simple consumer")
                     .ignoreExceptions()
                     .untilAsserted(() -> client.consume(name + "-" + PLAIN, PLAIN));
@@ -242,6 +248,19 @@ class GrpcBalancerTest {
                         recoveredMillis - killedMillis);
             }
         }
+    }
+
+    private void createTopic(String name, Map<String, String> attributes) {
+        TopicChange settings = new TopicChange(2, 2, null, null, attributes);
+        Inspector.nowOrEventually("topic " + name)
+                .untilAsserted(() -> assertThat(new TopicAdmin(inspector.client).create(Scope.ALL, name, settings))
+                        .hasSize(2)
+                        .allMatch(Outcome::ok));
+    }
+
+    private void createGroup(String name, boolean ordered) {
+        assertThat(new GroupAdmin(inspector.client).create(Scope.ALL, name, new GroupChange(null, ordered, Map.of())))
+                .allMatch(Outcome::ok);
     }
 
     /** Returns the output of a command that has succeeded. */

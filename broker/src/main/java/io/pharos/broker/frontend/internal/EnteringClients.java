@@ -17,6 +17,7 @@ public final class EnteringClients {
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int MAX_CLIENTS = 10_000;
+    private static final int MAX_ENDPOINT_CHARS = 512;
 
     private final Clock clock;
     private final Cache<String, Client> clients;
@@ -64,7 +65,7 @@ public final class EnteringClients {
     public void entered(String clientId, Link link, String endpoint, boolean local) {
         Client client = clients.get(clientId, id -> new Client(link));
         client.link = link;
-        client.endpoint = endpoint;
+        client.endpoint = endpoint.substring(0, Math.min(endpoint.length(), MAX_ENDPOINT_CHARS));
         client.local = local;
     }
 
