@@ -25,6 +25,7 @@ public final class OutsideProject implements AutoCloseable {
             "controller",
             "nameserver",
             "broker-core",
+            "grpc",
             "broker",
             "client",
             "admin",
