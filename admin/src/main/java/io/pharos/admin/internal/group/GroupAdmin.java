@@ -77,7 +77,11 @@ public final class GroupAdmin {
             String name, int members, @Nullable Long lag, int findings, List<String> topics) {}
 
     private record BrokerView(
-            GroupState state, BrokerLag lag, Map<String, Long> liteLag, Map<String, List<GroupFinding>> findings, PopMembers pops) {}
+            GroupState state,
+            BrokerLag lag,
+            Map<String, Long> liteLag,
+            Map<String, List<GroupFinding>> findings,
+            PopMembers pops) {}
 
     /** Lists user groups; with {@code all}, also system groups. */
     public Partial<List<Summary>> list(Scope scope, boolean all) {
@@ -247,7 +251,8 @@ public final class GroupAdmin {
                 state.online().keySet(),
                 group -> GroupFinding.read(
                         broker, group, requireNonNull(state.online().get(group))));
-        return new BrokerView(state, BrokerLag.read(broker, state), liteLag(broker, state), findings, PopMembers.read(broker));
+        return new BrokerView(
+                state, BrokerLag.read(broker, state), liteLag(broker, state), findings, PopMembers.read(broker));
     }
 
     /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to. */
