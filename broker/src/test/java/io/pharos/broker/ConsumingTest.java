@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -270,6 +271,19 @@ class ConsumingTest {
 
         assertThat(nextOffset(ownPull(first, 8))).isZero();
         assertThat(BrokerRig.bodies(ownPull(second, 8))).containsExactly("m8", "m9");
+    }
+
+    @Test
+    void waitingPullOfADeletedTopicContinuesAtTheStartAndNotAtItsGroupsOffset() throws Exception {
+        join(first, "a");
+        int flags = PullMessage.COMMIT | PullMessage.SUSPEND;
+        CompletableFuture<Command> waiting = first.asking(
+                broker, new PullMessage(false, name, name, 0, 10, 2, flags, 7, 60_000, null, 1, "TAG", null));
+        assertOffset(7);
+
+        recreateTopic();
+
+        assertThat(nextOffset(waiting.get())).isZero();
     }
 
     private Command ownPull(BrokerRig client, long offset) throws Exception {

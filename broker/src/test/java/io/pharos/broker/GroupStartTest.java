@@ -337,4 +337,17 @@ class GroupStartTest {
                 .as("a running consumer may look up the end")
                 .isEmpty();
     }
+
+    @Test
+    void broadcastingConsumerThatForgetsItsOffsetDuringARestartReceivesWhatFollowedIt() throws Exception {
+        subscribe(broker, PUSH, "BROADCASTING");
+        assertThat(read(broker, PUSH, end(broker))).isEmpty();
+        restart();
+        send(broker, "new0", "new1");
+        aMinutePasses();
+
+        subscribe(broker, PUSH, "BROADCASTING");
+
+        assertThat(read(broker, PUSH, end(broker))).containsExactly("new0", "new1");
+    }
 }

@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +108,7 @@ final class HeldPulls {
         for (QueueName queue : polls.queues()) {
             if (queue.topic().equals(topic)) {
                 for (Held pull : polls.removeIf(queue, Held.class, held -> true)) {
-                    if (!pull.isRedirected()) {
+                    if (!pull.isRedirectedBy(positions::decideAfterDeletion)) {
                         pull.release();
                     }
                 }
@@ -208,7 +209,7 @@ final class HeldPulls {
 
         @Override
         public void release() {
-            if (isResetPending() && isRedirected()) {
+            if (isResetPending() && isRedirectedBy(positions::decideAgain)) {
                 return;
             }
             ReadPermit permit = permit();
@@ -256,15 +257,15 @@ final class HeldPulls {
         }
 
         void afterReset() {
-            if (!isResetPending() || !isRedirected()) {
+            if (!isResetPending() || !isRedirectedBy(positions::decideAgain)) {
                 wake();
             }
         }
 
         /** Has the pull decided again, and returns whether that has ended it. */
-        boolean isRedirected() {
+        boolean isRedirectedBy(BiFunction<PullMessage, Caller, @Nullable Redirect> decision) {
             try {
-                Redirect redirect = positions.decideAgain(request, caller);
+                Redirect redirect = decision.apply(request, caller);
                 if (redirect != null) {
                     response.complete(reader.redirected(request, connection, redirect));
                 }

@@ -32,6 +32,15 @@ record ProgressAdapter(Progress progress, PullReader reader) implements PullPosi
         return decide(pull, caller, false);
     }
 
+    /** A broadcasting consumer may not follow a redirect that drops its buffer, so it pulls again. */
+    @Override
+    public @Nullable Redirect decideAfterDeletion(PullMessage pull, Caller caller) {
+        if (caller.kind() == Caller.Kind.BROADCAST && caller.client() != Caller.Client.PHAROS) {
+            return new Redirect(pull.queueOffset(), Redirect.Reason.MESSAGES_LOST, false);
+        }
+        return pull.queueOffset() == 0 ? null : new Redirect(0, Redirect.Reason.MESSAGES_LOST, true);
+    }
+
     private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale) {
         String group = caller.group();
         String topic = caller.topic();

@@ -93,16 +93,35 @@ class HarmlessCrashTest {
 
     @Test
     void neitherAKillNorAStopOfTheOnlyReplicaUnderAControllerIsABreak() throws Exception {
-        start(spec().with("enableControllerMode", "true")
-                .with("minInSyncReplicas", "1")
-                .with("leaveRelaySeconds", "0")
-                .with("controllerAddr", controller));
+        start(controlled());
         restartAndSend();
         assertThat(pull("first", 8).code()).isZero();
 
         broker.child().terminate();
         restartAndSend();
         assertThat(pull("second", 13).code()).isZero();
+    }
+
+    @Test
+    void electionOfAKilledSlaveThatWasInSyncIsNoBreak() throws Exception {
+        broker = lab.broker(controlled());
+        sendFive();
+        Broker master = broker;
+        broker = lab.broker(controlled());
+        awaitMark();
+        broker.child().kill();
+        master.child().kill();
+
+        restartAndSend();
+
+        assertThat(pull("first", 8).code()).isZero();
+    }
+
+    private BrokerSpec controlled() {
+        return spec().with("enableControllerMode", "true")
+                .with("minInSyncReplicas", "1")
+                .with("leaveRelaySeconds", "0")
+                .with("controllerAddr", controller);
     }
 
     private BrokerSpec spec() {

@@ -29,7 +29,12 @@ public interface PullPositions {
     @Nullable
     Redirect decide(PullMessage pull, Caller caller);
 
-    /** Decides on a waiting pull after a reset or a deletion. Returns null if it is still served. */
+    /** Decides on a waiting pull after a reset. Returns null if it is still served. */
     @Nullable
     Redirect decideAgain(PullMessage pull, Caller caller);
+
+    /** The same after its topic was deleted. */
+    default @Nullable Redirect decideAfterDeletion(PullMessage pull, Caller caller) {
+        return decideAgain(pull, caller);
+    }
 }

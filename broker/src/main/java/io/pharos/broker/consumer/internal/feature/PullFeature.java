@@ -2,6 +2,7 @@ package io.pharos.broker.consumer.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.client;
 
+import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.config.BrokerConfig;
@@ -33,6 +34,8 @@ public final class PullFeature implements Feature {
 
     private final Scheduler timer;
     private final SqlFilters filters;
+    private final Clock clock;
+    private final PulledOffsets progress;
     private final Pulling pulling;
 
     /**
@@ -55,6 +58,9 @@ public final class PullFeature implements Feature {
         timer = context.timer();
         filters = new SqlFilters(filtering, context.clock());
         PullSettings settings = settings(config.get());
+        clock = context.clock();
+        progress = new PulledOffsets(
+                offsets, clients.registry(), clients.stuck(), context.logLimiter(), clients.rules()::exists);
         pulling = new Pulling(
                 store,
                 new PullRules(
@@ -63,8 +69,7 @@ public final class PullFeature implements Feature {
                         topics::find,
                         clients.rules(),
                         settings),
-                new PulledOffsets(
-                        offsets, clients.registry(), clients.stuck(), context.logLimiter(), clients.rules()::exists),
+                progress,
                 settings,
                 context.clock(),
                 statistics,
@@ -81,7 +86,10 @@ public final class PullFeature implements Feature {
         broker.onConfigure(this::configure);
         broker.metrics(metrics ->
                 metrics.server().gauge("pharos_held_pulls", "Pulls that wait for messages.", pulling::waiting));
-        broker.onStart(() -> pulling.start(timer));
+        broker.onStart(() -> {
+            progress.start(clock.wallMillis());
+            pulling.start(timer);
+        });
         broker.onStop(StopStage.RELEASE, report -> pulling.releaseAll());
     }
 

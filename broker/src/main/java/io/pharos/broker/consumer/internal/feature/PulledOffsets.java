@@ -36,6 +36,7 @@ final class PulledOffsets implements Progress, PullPositions {
     private final Offsets offsets;
     private final Positions positions;
     private final Clients clients;
+    private final BroadcastSubscriptions broadcasts;
     private final StuckQueues stuck;
     private final LogLimiter logLimiter;
     private final Predicate<String> groups;
@@ -56,6 +57,12 @@ final class PulledOffsets implements Progress, PullPositions {
         this.stuck = stuck;
         this.logLimiter = logLimiter;
         this.groups = groups;
+        broadcasts = new BroadcastSubscriptions(clients);
+    }
+
+    /** The broker starts, and has restored its members. */
+    void start(long nowMillis) {
+        broadcasts.start(nowMillis);
     }
 
     @Override
@@ -122,10 +129,9 @@ final class PulledOffsets implements Progress, PullPositions {
     private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale, Buffer ifBehind) {
         long finishedTo = pull.has(PullMessage.COMMIT) ? pull.commitOffset() : 0;
         Buffer buffer = finishedTo >= pull.queueOffset() ? Buffer.EMPTY : ifBehind;
-        Member member = caller.kind() == Caller.Kind.BROADCAST
-                ? clients.member(caller.group(), caller.connection().id())
-                : null;
-        long subscribedMillis = member == null ? Long.MAX_VALUE : member.subscribedMillis();
+        long subscribedMillis = caller.kind() == Caller.Kind.BROADCAST
+                ? broadcasts.sinceMillis(caller.group(), caller.connection().id())
+                : Long.MAX_VALUE;
         Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer, subscribedMillis);
         if (redirect != null && redirect.crossesBreak() && logLimiter.allows()) {
             LOG.warn(
