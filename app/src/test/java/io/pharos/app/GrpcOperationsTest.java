@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,9 +45,12 @@ class GrpcOperationsTest {
     private int oldPort;
     private int freshPort;
 
-    private void start(String mode, String topicOptions) throws Exception {
+    private void start(String mode, String topicOptions, String... oldSettings) throws Exception {
         cluster = new TestCluster(directory, 1);
-        old = cluster.startBroker("old", "grpcRouteMode=" + mode);
+        old = cluster.startBroker(
+                "old",
+                Stream.concat(Stream.of("grpcRouteMode=" + mode), Stream.of(oldSettings))
+                        .toArray(String[]::new));
         fresh = cluster.startBroker("fresh", "grpcRouteMode=" + mode, "clockJumpHoldSeconds=0");
         oldPort = cluster.serveGrpc("old");
         freshPort = cluster.serveGrpc("fresh");
@@ -143,6 +147,21 @@ class GrpcOperationsTest {
         cluster.fails("doctor");
         cluster.ok("group update billing --attribute order.check=false");
         cluster.ok("doctor");
+    }
+
+    @Test
+    void doctorSeesABlockedConsumerThatEntersThroughAnotherGroup() throws Exception {
+        start("PROXY", "", "stuckQueueSeconds=2");
+        cluster.ok("group update billing --ordered");
+        List.of("poison", "next").forEach(body -> TestCluster.send(old, "orders", body));
+        GrpcConsumer consumer = connect("worker", freshPort);
+        Message poison = consumer.receive();
+
+        await().untilAsserted(() -> {
+            consumer.retryAfter(poison, 600);
+            assertThat(cluster.fails("doctor")).contains("no_progress", "by the message at offset[0]");
+            assertThat(cluster.ok("group describe billing")).contains("by the message at offset[0]");
+        });
     }
 
     @Test

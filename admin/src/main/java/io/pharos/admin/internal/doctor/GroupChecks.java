@@ -31,9 +31,10 @@ final class GroupChecks {
 
     static List<Finding> examine(BrokerClient broker) {
         boolean reportsFindings = broker.runtime().supportsDrain();
-        List<Finding> findings = new ArrayList<>(OrderChecks.examine(broker));
+        List<Finding> findings = new ArrayList<>();
         Map<String, ConsumerConnections> online =
                 broker.onlineGroups(broker.groups().keySet());
+        findings.addAll(PopChecks.examine(broker, online.keySet()));
         if (reportsFindings) {
             broker.client()
                     .map(online.keySet(), group -> leftTopics(broker, group))
@@ -78,7 +79,7 @@ final class GroupChecks {
                 .toList();
     }
 
-    private static Finding reported(BrokerClient broker, String group, GroupFinding finding) {
+    static Finding reported(BrokerClient broker, String group, GroupFinding finding) {
         String text = finding.problem();
         String remedy = finding.remedy();
         if (remedy != null) {

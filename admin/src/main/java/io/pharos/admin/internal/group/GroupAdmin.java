@@ -1,7 +1,5 @@
 package io.pharos.admin.internal.group;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.GroupTopic;
@@ -247,12 +245,15 @@ public final class GroupAdmin {
 
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {
         GroupState state = GroupState.read(broker, selected);
+        PopMembers pops = PopMembers.read(broker);
+        List<String> running = state.groups().stream()
+                .filter(group ->
+                        state.online().containsKey(group) || pops.activeGroups().contains(group))
+                .toList();
         Map<String, List<GroupFinding>> findings = client.map(
-                state.online().keySet(),
-                group -> GroupFinding.read(
-                        broker, group, requireNonNull(state.online().get(group))));
-        return new BrokerView(
-                state, BrokerLag.read(broker, state), liteLag(broker, state), findings, PopMembers.read(broker));
+                running,
+                group -> GroupFinding.read(broker, group, state.online().get(group)));
+        return new BrokerView(state, BrokerLag.read(broker, state), liteLag(broker, state), findings, pops);
     }
 
     /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to. */
@@ -284,11 +285,9 @@ public final class GroupAdmin {
             queues.addAll(view.lag().owed().getOrDefault(group, List.of()));
             ConsumerConnections online = view.state().online().get(group);
             members.add(online, view.pops());
-            if (online != null) {
-                view.findings()
-                        .getOrDefault(group, List.of())
-                        .forEach(finding -> findings.add(broker.name() + ": " + finding.text()));
-            }
+            view.findings()
+                    .getOrDefault(group, List.of())
+                    .forEach(finding -> findings.add(broker.name() + ": " + finding.text()));
         });
         views.values().stream()
                 .flatMap(view -> view.pops().unordered().stream())

@@ -14,14 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupFinding(String problem, @Nullable String remedy) {
     /** A queue without progress is often not pulled either. That says less, so it is left out. */
-    public static List<GroupFinding> read(BrokerClient broker, String group, ConsumerConnections members) {
+    public static List<GroupFinding> read(BrokerClient broker, String group, @Nullable ConsumerConnections members) {
         List<GroupFinding> stalls = broker.stalls(group).stream()
                 .map(stall ->
                         new GroupFinding(prefix(stall.topic(), stall.queueId()) + stall.problem(), stall.remedy()))
                 .toList();
         return Stream.concat(
                         stalls.stream(),
-                        members.findings().stream()
+                        Stream.ofNullable(members)
+                                .flatMap(online -> online.findings().stream())
                                 .map(text -> new GroupFinding(text, null))
                                 .filter(other -> stalls.stream().noneMatch(other::isAboutQueueOf)))
                 .toList();

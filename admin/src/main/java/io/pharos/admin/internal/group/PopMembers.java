@@ -14,21 +14,28 @@ import java.util.stream.Stream;
 
 /** The pop consumers that the replicas of one broker group know. Apache RocketMQ and Pharos 1.1.0 report none. */
 public record PopMembers(
-        List<GetPopConsumers.Consumer> consumers, List<GetPopConsumers.Held> held, List<UnorderedRead> unordered) {
+        List<GetPopConsumers.Consumer> consumers,
+        List<GetPopConsumers.Held> held,
+        List<UnorderedRead> unordered,
+        List<String> activeGroups) {
 
     /** A slave that does not respond is left out, because its clients have moved to other replicas. */
     public static PopMembers read(BrokerClient broker) {
         AdminClient client = broker.client();
         Optional<GetPopConsumers.Answer> master = read(client, broker.ref().address());
         if (master.isEmpty()) {
-            return new PopMembers(List.of(), List.of(), List.of());
+            return new PopMembers(List.of(), List.of(), List.of(), List.of());
         }
         List<GetPopConsumers.Consumer> consumers = new ArrayList<>(master.get().consumers());
         client.gather(broker.ref().slaves(), slave -> read(client, slave))
                 .value()
                 .values()
                 .forEach(slave -> slave.ifPresent(answer -> consumers.addAll(answer.consumers())));
-        return new PopMembers(consumers, master.get().held(), master.get().unordered());
+        return new PopMembers(
+                consumers,
+                master.get().held(),
+                master.get().unordered(),
+                master.get().activeGroups());
     }
 
     /** What one replica reports; empty if it does not know the request. */

@@ -3,15 +3,21 @@ package io.pharos.broker.pop.internal;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.ListPopRetries;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** Describes the leases of all groups for tools. Thread-safe; it reads every lease, so not for an event loop. */
 public final class LeaseReports {
+    /** An idle consumer pops every 20 s, and a front end renews the messages of a busy one every 30 s. */
+    private static final long ACTIVE_NANOS = Duration.ofSeconds(45).toNanos();
+
     private final PopContext context;
 
     LeaseReports(PopContext context) {
@@ -28,6 +34,18 @@ public final class LeaseReports {
         byGroup.forEach((group, counts) ->
                 counts.forEach((holder, count) -> all.add(new GetPopConsumers.Held(group, holder, count))));
         return all;
+    }
+
+    /** The topics of each group whose pop consumers are running, wherever they are connected. */
+    public Map<String, Set<String>> activeTopics() {
+        long since = context.setup().clock().monotonicNanos() - ACTIVE_NANOS;
+        Map<String, Set<String>> active = new HashMap<>();
+        context.state().forEach((key, queue) -> {
+            if (queue.wasUsedSince(since)) {
+                active.computeIfAbsent(key.group(), group -> new HashSet<>()).add(key.topic());
+            }
+        });
+        return active;
     }
 
     /** See {@link ListPopRetries}. */

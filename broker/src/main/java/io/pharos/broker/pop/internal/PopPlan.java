@@ -109,6 +109,7 @@ final class PopPlan {
     /** Adds a queue's expired messages, or else its new ones. */
     void add(GroupQueue key, PopQueue queue, boolean mayLeaseNew) throws IOException {
         queue.setPoppedInOrder(poll.request().ordered());
+        queue.used(context.setup().clock().monotonicNanos());
         // Each retry needs a read of its own, so a bulk pop gets no more of them from a queue than an ordinary one.
         int room = Math.min(maxMessages - messages, PopMessage.MAX_MESSAGES);
         PopQueue.Offer offer = queue.offer(nowMillis, room, poll.request().ordered(), poll.attemptHash());

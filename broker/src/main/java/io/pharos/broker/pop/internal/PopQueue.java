@@ -33,6 +33,8 @@ final class PopQueue {
     /** Whether the last pop that a consumer has tried on this master was ordered. */
     private boolean poppedInOrder;
 
+    private @Nullable Long usedNanos;
+
     /** Messages whose dead letter was refused, and which go to a consumer once more. Not stored. */
     private final Set<Long> refusedDeadLetters = new HashSet<>();
 
@@ -198,6 +200,15 @@ final class PopQueue {
 
     synchronized void setPoppedInOrder(boolean ordered) {
         poppedInOrder = ordered;
+    }
+
+    /** A consumer has popped, or has changed an invisible time. */
+    synchronized void used(long nowNanos) {
+        usedNanos = nowNanos;
+    }
+
+    synchronized boolean wasUsedSince(long nanos) {
+        return usedNanos != null && usedNanos - nanos >= 0;
     }
 
     synchronized boolean isPoppedInOrder() {

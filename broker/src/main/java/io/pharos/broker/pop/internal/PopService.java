@@ -275,6 +275,7 @@ public final class PopService implements MasterService {
         PopQueue queue = Objects.requireNonNullElseGet(context.state().find(key), () -> new PopQueue(0));
         // Each suspending change takes one delivery off the count, and a consumer may suspend one delivery many times.
         boolean uncounts = suspend && queue.markSuspended(offset, popTime, true);
+        queue.used(context.setup().clock.monotonicNanos());
         queue.beginExtension();
         return context.log()
                 .commit(new PopChange.Extend(key, offset, popTime, visibleAt, uncounts))

@@ -33,10 +33,13 @@ public record GetPopConsumers() implements Request {
     /** The unacknowledged messages that were delivered to one {@linkplain #holderOf holder}, and are still invisible. */
     public record Held(String group, int holder, long messages) {}
 
-    /** The body of the response. */
-    public record Answer(List<Consumer> consumers, List<Held> held, List<UnorderedRead> unordered) {
-        public static final Answer EMPTY = new Answer(List.of(), List.of(), List.of());
-
+    /**
+     * The body of the response.
+     *
+     * @param activeGroups those that have popped from this master lately, through any connection
+     */
+    public record Answer(
+            List<Consumer> consumers, List<Held> held, List<UnorderedRead> unordered, List<String> activeGroups) {
         public byte[] encode() {
             return new Rows()
                     .add(
@@ -58,6 +61,7 @@ public record GetPopConsumers() implements Request {
                             unordered,
                             read -> Map.of(
                                     "group", read.group(), "topic", read.topic(), "followsGroup", read.followsGroup()))
+                    .add("active", activeGroups, group -> Map.of("group", group))
                     .encode();
         }
 
@@ -78,7 +82,8 @@ public record GetPopConsumers() implements Request {
                             row -> new Held(row.text("group"), (int) row.number("holder"), row.number("messages"))),
                     rows.get(
                             "unordered",
-                            row -> new UnorderedRead(row.text("group"), row.text("topic"), row.flag("followsGroup"))));
+                            row -> new UnorderedRead(row.text("group"), row.text("topic"), row.flag("followsGroup"))),
+                    rows.get("active", row -> row.text("group")));
         }
     }
 

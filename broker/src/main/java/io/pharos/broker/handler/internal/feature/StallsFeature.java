@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +90,12 @@ public final class StallsFeature implements Feature {
         redirects.scan().forEach(ignored -> scan.add(ignored.queue().group(), texts.ignoredRedirect(ignored)));
         if (role.isMaster()) {
             repairs.pops().service().publishOffsets();
-            repairs.clients().registry().groups().values().forEach(scan::check);
+            Map<String, Set<String>> popped = repairs.pops().service().reports().activeTopics();
+            Map<String, ConsumerGroup> online = repairs.clients().registry().groups();
+            online.values().forEach(scan::check);
+            // Pop consumers send no heartbeats here, unless their gRPC calls enter through this master.
+            popped.keySet().removeAll(online.keySet());
+            popped.forEach((group, topics) -> topics.forEach(topic -> scan.tryCheck(group, topic, true, true)));
         }
         trackers = scan.lagging;
         found = scan.stalls;
@@ -109,24 +115,25 @@ public final class StallsFeature implements Feature {
             if (group.members().stream().anyMatch(member -> member.membership().isBroadcasting())) {
                 return;
             }
+            boolean isPushed = group.members().stream()
+                    .anyMatch(member -> member.membership().isPushed());
             for (String topic : repairs.progress().lag().topicsOf(group.name())) {
-                try {
-                    if (!topic.startsWith(Names.RETRY) && queues <= MAX_QUEUES) {
-                        check(group, topic);
-                    }
-                } catch (RequestFailed | UncheckedIOException unreadable) {
-                    LOG.debug("progress not checked topic=[{}]", Quoted.bounded(topic), unreadable);
-                }
+                boolean pops = group.subscriptions().containsKey(topic) && !skips.isPulled(group.name(), topic);
+                tryCheck(group.name(), topic, pops, pops || isPushed);
             }
         }
 
-        private void check(ConsumerGroup group, String topic) {
-            String name = group.name();
-            boolean isSubscribed = group.subscriptions().containsKey(topic);
-            boolean pops = isSubscribed && !skips.isPulled(name, topic);
-            boolean commits = pops
-                    || group.members().stream()
-                            .anyMatch(member -> member.membership().isPushed());
+        private void tryCheck(String name, String topic, boolean pops, boolean commits) {
+            try {
+                if (!topic.startsWith(Names.RETRY) && queues <= MAX_QUEUES) {
+                    check(name, topic, pops, commits);
+                }
+            } catch (RequestFailed | UncheckedIOException unreadable) {
+                LOG.debug("progress not checked topic=[{}]", Quoted.bounded(topic), unreadable);
+            }
+        }
+
+        private void check(String name, String topic, boolean pops, boolean commits) {
             // A polling consumer without an offset may keep its own.
             List<Queue> owed = repairs.progress().lag().of(name, topic).stream()
                     .filter(queue -> queue.state() == GetGroupLag.State.OWED && (commits || queue.offset() >= 0))

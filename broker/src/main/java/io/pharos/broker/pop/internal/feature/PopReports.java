@@ -48,7 +48,11 @@ record PopReports(Clients clients, PopConsumers consumers, LeaseReports leases, 
                                     .forEach((topic, subscription) ->
                                             all.add(describe(name, member, topic, subscription.expression())));
                         }));
-        return new GetPopConsumers.Answer(all, leases.held(), unordered.list());
+        return new GetPopConsumers.Answer(
+                all,
+                leases.held(),
+                unordered.list(),
+                List.copyOf(leases.activeTopics().keySet()));
     }
 
     private static GetPopConsumers.Consumer describe(String group, Member member, String topic, String expression) {
