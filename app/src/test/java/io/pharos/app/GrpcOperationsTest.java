@@ -151,17 +151,19 @@ class GrpcOperationsTest {
 
     @Test
     void doctorSeesABlockedConsumerThatEntersThroughAnotherGroup() throws Exception {
-        start("PROXY", "", "stuckQueueSeconds=2");
+        start("PROXY", "", "stuckQueueSeconds=30");
         cluster.ok("group update billing --ordered");
         List.of("poison", "next").forEach(body -> TestCluster.send(old, "orders", body));
         GrpcConsumer consumer = connect("worker", freshPort);
         Message poison = consumer.receive();
 
-        await().untilAsserted(() -> {
-            consumer.retryAfter(poison, 600);
-            assertThat(cluster.fails("doctor")).contains("no_progress", "by the message at offset[0]");
-            assertThat(cluster.ok("group describe billing")).contains("by the message at offset[0]");
-        });
+        await().atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(3))
+                .untilAsserted(() -> {
+                    consumer.retryAfter(poison, 600);
+                    assertThat(cluster.fails("doctor")).contains("no_progress", "by the message at offset[0]");
+                    assertThat(cluster.ok("group describe billing")).contains("by the message at offset[0]");
+                });
     }
 
     @Test

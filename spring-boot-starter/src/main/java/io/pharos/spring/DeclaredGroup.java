@@ -10,11 +10,18 @@ import java.util.Map;
  * @param maxRetries the group's {@code retryMaxTimes}, which also limits the retries of pop listeners
  * @param attributes such as {@code lite.bind.topic}
  * @param connection a name in {@code pharos.connections.*}; empty for the default connection
+ * @param ordered whether its gRPC consumers receive each queue in order. A listener has a setting of its own
  */
-public record DeclaredGroup(String name, int maxRetries, Map<String, String> attributes, String connection) {
+public record DeclaredGroup(
+        String name, int maxRetries, Map<String, String> attributes, String connection, boolean ordered) {
     /** Copies the attributes. */
     public DeclaredGroup {
         attributes = Map.copyOf(attributes);
+    }
+
+    /** A group without order. */
+    public DeclaredGroup(String name, int maxRetries, Map<String, String> attributes, String connection) {
+        this(name, maxRetries, attributes, connection, false);
     }
 
     /** A group with 16 retries, on the default connection. */
@@ -24,18 +31,23 @@ public record DeclaredGroup(String name, int maxRetries, Map<String, String> att
 
     /** Returns a copy with this retry limit. */
     public DeclaredGroup withMaxRetries(int value) {
-        return new DeclaredGroup(name, value, attributes, connection);
+        return new DeclaredGroup(name, value, attributes, connection, ordered);
     }
 
     /** Returns a copy with a further attribute. */
     public DeclaredGroup withAttribute(String key, String value) {
         Map<String, String> all = new HashMap<>(attributes);
         all.put(key, value);
-        return new DeclaredGroup(name, maxRetries, all, connection);
+        return new DeclaredGroup(name, maxRetries, all, connection, ordered);
     }
 
     /** Returns a copy for another connection. */
     public DeclaredGroup withConnection(String value) {
-        return new DeclaredGroup(name, maxRetries, attributes, value);
+        return new DeclaredGroup(name, maxRetries, attributes, value, ordered);
+    }
+
+    /** Returns a copy whose gRPC consumers receive each queue in order. */
+    public DeclaredGroup withOrder() {
+        return new DeclaredGroup(name, maxRetries, attributes, connection, true);
     }
 }

@@ -149,6 +149,18 @@ class DeclarationsTest extends StarterFixture {
     }
 
     @Test
+    void groupIsDeclaredWithOrder() {
+        application
+                .withBean(
+                        DeclaredGroup.class,
+                        () -> DeclaredGroup.named(group).withOrder().withMaxRetries(3))
+                .withPropertyValues("pharos.name-server=" + STRICT.nameServer())
+                .run(context -> assertThat(
+                                context.getBean(PharosAdmin.class).groups().isOrdered(group))
+                        .isTrue());
+    }
+
+    @Test
     void invalidDeclarationIsNamed() {
         DeclaredTopic declared = DeclaredTopic.named(topic);
         for (DeclaredTopic invalid : List.of(

@@ -80,7 +80,8 @@ final class Receiving {
                 namesBroker ? request.getMessageQueue().getBroker().getName() : "",
                 renewals == null || attemptId == null ? null : renewals.brokerOf(attemptId),
                 waitMillis,
-                topicsHeldUp(request, pops));
+                topicsHeldUp(request, pops),
+                late -> new Delivery(request, caller, late.reply(), late.receiptOf()).finish(0));
         return receives.receive(pops, options).thenCompose(found -> {
             Delivery delivery = new Delivery(request, caller, found.reply(), found.receiptOf());
             Executor executor = delivery.records.stream().anyMatch(OutgoingMessages::isCompressed)

@@ -32,6 +32,9 @@ record TopicPops(
         PopMessage terms,
         @Nullable PopLiteMessage lite) implements TopicWatch.Notifier {
 
+    /** Messages can be given back only if their response is read, also after their receive has gone on without it. */
+    private static final long LATE_RESPONSE_MILLIS = 30_000;
+
     /** The response of the broker group that had messages. */
     record Found(Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining) {}
 
@@ -79,10 +82,10 @@ record TopicPops(
     /** Fails with {@link PopCodes#POLLING_TIMEOUT} if the broker group has no message. */
     CompletableFuture<Found> pop(String brokerName) {
         if (lite != null) {
-            return call(caller, brokerName, lite, 0)
+            return call(caller, brokerName, lite, LATE_RESPONSE_MILLIS)
                     .thenApply(reply -> new Found(reply, record -> liteReceipt(reply, record, brokerName), 0));
         }
-        return call(caller, brokerName, new NamedPop(terms, caller.clientId()), 0)
+        return call(caller, brokerName, new NamedPop(terms, caller.clientId()), LATE_RESPONSE_MILLIS)
                 .thenApply(reply -> {
                     PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
                     return new Found(

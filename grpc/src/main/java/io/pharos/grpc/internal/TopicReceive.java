@@ -8,6 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ final class TopicReceive {
     private static final long MIN_NOTIFIED_WAIT_MILLIS = 200;
 
     private static final int MAX_WAKE_UPS = 16;
+    private static final Duration POP_TIMEOUT = Duration.ofSeconds(3);
 
     private final TopicPops pops;
     private final TopicWatch watch;
@@ -26,6 +29,7 @@ final class TopicReceive {
     private final Scheduler timer;
     private final String preferred;
     private final Runnable onWait;
+    private final Consumer<TopicPops.Found> giveBack;
     private final long deadlineNanos;
     private final Runnable wake = this::wake;
     private final CompletableFuture<TopicPops.Found> result = new CompletableFuture<>();
@@ -47,6 +51,7 @@ final class TopicReceive {
      *
      * @param preferred the broker group that comes first among those with messages; empty for none
      * @param onWait runs when the receive first waits
+     * @param giveBack gets the messages of a pop that has responded too late
      */
     TopicReceive(
             TopicPops pops,
@@ -55,7 +60,9 @@ final class TopicReceive {
             Scheduler timer,
             String preferred,
             long waitMillis,
-            Runnable onWait) {
+            Runnable onWait,
+            Consumer<TopicPops.Found> giveBack) {
+        this.giveBack = giveBack;
         this.pops = pops;
         this.watch = watch;
         this.clock = clock;
@@ -118,8 +125,30 @@ final class TopicReceive {
             required.removeIf(source.brokerName::equals);
             hasPopped |= watch.hasBroker(source.brokerName);
             CompletableFuture<?> unused =
-                    pops.pop(source.brokerName).whenComplete((found, failure) -> popped(source, found, failure));
+                    popInTime(source.brokerName).whenComplete((found, failure) -> popped(source, found, failure));
         }
+    }
+
+    /** A broker group that hangs must not keep the receive from the others, or from its own new master. */
+    private CompletableFuture<TopicPops.Found> popInTime(String brokerName) {
+        CompletableFuture<TopicPops.Found> response = pops.pop(brokerName);
+        if (response.isDone()
+                || (brokerName.equals(pops.brokers().ownName())
+                        && watch.brokerNames().size() == 1)) {
+            return response;
+        }
+        CompletableFuture<TopicPops.Found> inTime = new CompletableFuture<>();
+        Scheduler.Cancellation expiry = timer.schedule(
+                POP_TIMEOUT, () -> inTime.completeExceptionally(new TimeoutException("broker[" + brokerName + "]")));
+        CompletableFuture<?> unused = response.whenComplete((found, failure) -> {
+            expiry.cancel();
+            if (found == null) {
+                inTime.completeExceptionally(failure);
+            } else if (!inTime.complete(found)) {
+                giveBack.accept(found);
+            }
+        });
+        return inTime;
     }
 
     /** Null if the receive has ended, or waits. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The open receives of a broker. Each serves its whole topic, whichever broker group its client has named. Thread-safe. */
@@ -29,9 +30,14 @@ final class TopicReceives {
      * @param preferred the broker group that comes first among those with messages; empty for none
      * @param repeated the broker group that has served the same attempt before; null for none
      * @param otherTopics those that the client cannot ask for while this receive waits
+     * @param giveBack makes messages visible again that the receive will not deliver
      */
     record Options(
-            String preferred, @Nullable String repeated, long waitMillis, List<ConsumedTopics.Topic> otherTopics) {}
+            String preferred,
+            @Nullable String repeated,
+            long waitMillis,
+            List<ConsumedTopics.Topic> otherTopics,
+            Consumer<TopicPops.Found> giveBack) {}
 
     TopicReceives(BrokerCore core, ReadableBrokers readable, long heapBytes) {
         this.core = core;
@@ -56,7 +62,8 @@ final class TopicReceives {
                 core.timer(),
                 options.preferred,
                 options.waitMillis,
-                () -> waiting.complete(null));
+                () -> waiting.complete(null),
+                options.giveBack);
         for (ConsumedTopics.Topic topic : options.otherTopics) {
             CompletableFuture<Void> unused = waiting.thenRun(() -> yieldTo(topic, pops, receive, ended));
         }

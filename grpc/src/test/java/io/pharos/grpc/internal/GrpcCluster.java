@@ -4,6 +4,7 @@ import static io.pharos.grpc.internal.GrpcRig.TOPIC;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.GetMaxOffset;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -39,9 +41,19 @@ final class GrpcCluster implements AutoCloseable {
 
     /** The settings are keys and values in turn. */
     GrpcRig broker(String name, String... settings) throws Exception {
+        return broker(name, core -> core, settings);
+    }
+
+    /** Its front end sees the broker through {@code view}. */
+    GrpcRig broker(String name, UnaryOperator<BrokerCore> view, String... settings) throws Exception {
         String[] all = Stream.concat(Stream.of("brokerName", name, "namesrvAddr", names.address()), Stream.of(settings))
                 .toArray(String[]::new);
-        GrpcRig rig = new GrpcRig(directory.resolve("store" + rigs.size()), clock, all);
+        GrpcRig rig = new GrpcRig(
+                directory.resolve("store" + rigs.size()),
+                clock,
+                view,
+                Runtime.getRuntime().maxMemory(),
+                all);
         rigs.add(rig);
         return rig;
     }

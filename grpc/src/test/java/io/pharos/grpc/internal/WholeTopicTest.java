@@ -18,9 +18,11 @@ import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.grpc.Channel;
+import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.grpc.internal.GrpcRig.Exchange;
 import io.pharos.grpc.internal.GrpcRig.Received;
 import io.pharos.suite.internal.Tags;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +124,36 @@ class WholeTopicTest {
         send(cluster.broker("c").connect("producer"), message("new"));
 
         assertThat(waiting.get().bodies()).containsExactly("new");
+    }
+
+    @Test
+    void aSlowGroupHoldsUpNoReceiveAndItsLateMessagesAreGivenBack() throws Exception {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        cluster = new GrpcCluster(directory);
+        a = cluster.broker("a", core -> delayingResponses(core, released));
+        b = cluster.broker("b");
+        cluster.awaitRoute(TOPIC.getName(), 2);
+        client = a.connect("client");
+        send(b.connect("producer"), message("late"));
+        send(client, message("near"));
+
+        assertThat(receive(client, naming("b", LONG)).bodies()).containsExactly("near");
+        released.complete(null);
+
+        List<Message> late = receive(client, naming("b", LONG)).messages();
+        assertThat(late)
+                .extracting(message -> message.getSystemProperties().getDeliveryAttempt())
+                .containsExactly(1);
+    }
+
+    private static BrokerCore delayingResponses(BrokerCore core, CompletableFuture<Void> until) {
+        return (BrokerCore) Proxy.newProxyInstance(
+                BrokerCore.class.getClassLoader(), new Class<?>[] {BrokerCore.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(core, arguments);
+                    return method.getName().equals("forward")
+                            ? ((CompletableFuture<?>) result).thenCombine(until, (response, done) -> response)
+                            : result;
+                });
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.pharos.spring.internal;
 
 import io.pharos.admin.AdminFailure;
+import io.pharos.admin.Groups;
 import io.pharos.admin.TopicDescription;
 import io.pharos.admin.Topics;
 import io.pharos.client.error.PharosException;
@@ -226,7 +227,12 @@ public final class Declarations implements SmartInitializingSingleton, Disposabl
     private void create(DeclaredGroup group) {
         String name = wireName(group.connection(), group.name());
         try {
-            connections.admin(group.connection()).groups().create(name, group.maxRetries(), group.attributes());
+            Groups groups = connections.admin(group.connection()).groups();
+            if (group.ordered()) {
+                groups.createOrdered(name, group.maxRetries(), group.attributes());
+            } else {
+                groups.create(name, group.maxRetries(), group.attributes());
+            }
         } catch (AdminFailure refused) {
             if (refused.reason() == AdminFailure.Reason.INVALID_ARGUMENT
                     || !exists(group).orElse(false)) {

@@ -1,6 +1,5 @@
 package io.pharos.broker.pop.internal.feature;
 
-import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
 
 import io.pharos.broker.client.Clients;
@@ -10,7 +9,6 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.pop.internal.LeaseReports;
 import io.pharos.broker.pop.internal.PopConsumers;
 import io.pharos.broker.pop.internal.UnorderedReads;
-import io.pharos.broker.request.internal.Action;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.ListPopRetries;
@@ -21,7 +19,7 @@ import java.util.List;
 /** The requests by which tools see pop consumers and their retries. */
 record PopReports(Clients clients, PopConsumers consumers, LeaseReports leases, UnorderedReads unordered) {
     void enter(Contributions broker) {
-        broker.requests(query(GetPopConsumers.SPEC), operator(ListPopRetries.SPEC, Action.GET))
+        broker.requests(query(GetPopConsumers.SPEC), query(ListPopRetries.SPEC))
                 .on(
                         broker.pool(Pool.ADMIN),
                         GetPopConsumers.SPEC,
