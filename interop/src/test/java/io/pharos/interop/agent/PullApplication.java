@@ -60,7 +60,7 @@ final class PullApplication implements RemotingApplicationAgent.Running {
         for (MessageQueue queue : driver.fetchSubscribeMessageQueues(setup.program())) {
             store(queue, driver.maxOffset(queue));
         }
-        driver.shutdown();
+        new Thread(driver::shutdown).start();
     }
 
     private void pull() {

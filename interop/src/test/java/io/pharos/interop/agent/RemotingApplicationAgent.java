@@ -143,14 +143,17 @@ public final class RemotingApplicationAgent {
                 ConsumeFromWhere.valueOf("CONSUME_FROM_" + from + "_OFFSET"),
                 new MessageHandler(ledger, key.get(0), key.get(1)),
                 read);
-        running.put(
-                key,
-                switch (way) {
-                    case "LITE_PULL", "LITE_ASSIGNED" -> new LitePullApplication(setup, way.equals("LITE_ASSIGNED"));
-                    case "PULL", "PULL_RANGES" -> new PullApplication(setup, way.equals("PULL"));
-                    default -> push(setup, way);
-                });
+        running.put(key, create(setup, way));
         read.await(queues);
+    }
+
+    /** One at a time, because a start is costly, and its requests have short timeouts. */
+    private synchronized Running create(Setup setup, String way) throws Exception {
+        return switch (way) {
+            case "LITE_PULL", "LITE_ASSIGNED" -> new LitePullApplication(setup, way.equals("LITE_ASSIGNED"));
+            case "PULL", "PULL_RANGES" -> new PullApplication(setup, way.equals("PULL"));
+            default -> push(setup, way);
+        };
     }
 
     private static Running push(Setup setup, String way) throws Exception {

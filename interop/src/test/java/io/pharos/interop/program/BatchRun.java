@@ -57,6 +57,7 @@ final class BatchRun {
     }
 
     private List<Result> run() {
+        hosts.prepare(batch.programs());
         inParallel(program -> runs.get(program).begin());
         List<Fault> faults = batch.faults();
         for (int round = 0; round < faults.size(); round++) {
@@ -91,7 +92,10 @@ final class BatchRun {
         runs.forEach(run -> run.expect(fault));
         try {
             switch (fault) {
-                case KILL_CONSUMERS -> hosts.kill();
+                case KILL_CONSUMERS -> {
+                    hosts.kill();
+                    hosts.prepare(batch.programs());
+                }
                 case FREEZE_CONSUMERS -> hosts.freeze();
                 default -> cluster.inject(fault);
             }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /** The servers of a batch, Pharos's or Apache RocketMQ's, and their faults. */
@@ -24,6 +25,7 @@ final class Cluster implements AutoCloseable {
     static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
     private static final Duration RECOVERY = Duration.ofMinutes(3);
+    private static final int COMMANDS_AT_ONCE = 3;
     private static final Duration DOCTOR_PERIOD = Duration.ofSeconds(8);
 
     private final Lab lab;
@@ -33,6 +35,7 @@ final class Cluster implements AutoCloseable {
     private final String controller = "127.0.0.1:" + TestPorts.reserve();
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final TcpBalancer balancer;
+    private final Semaphore commands = new Semaphore(COMMANDS_AT_ONCE, true);
     private char nextName = 'a';
     private String proxy;
     private String diagnosis;
@@ -85,7 +88,11 @@ final class Cluster implements AutoCloseable {
             if (topology == Topology.ELECTED) {
                 spec = spec.with("enableControllerMode", "true")
                         .with("controllerAddr", controller)
-                        .with("minInSyncReplicas", "1");
+                        .with("minInSyncReplicas", "1")
+                        // Only a fault may change the roles, however busy the machine is.
+                        .with("controllerHeartBeatTimeoutMills", "20000")
+                        .with("haMaxTimeSlaveNotCatchup", "20000")
+                        .with("slaveTimeout", "25000");
             }
             nodes.add(new Node(lab.broker(spec, servers.classpath()), grpcPort));
         }
@@ -125,7 +132,12 @@ final class Cluster implements AutoCloseable {
 
     /** Runs a command of {@code pharos} against this cluster. */
     InProcessCommand pharos(String line) {
-        return InProcessCommand.run((line + " -n " + nameServer() + " --timeout 30s").split(" ", -1));
+        commands.acquireUninterruptibly();
+        try {
+            return InProcessCommand.run((line + " -n " + nameServer() + " --timeout 30s").split(" ", -1));
+        } finally {
+            commands.release();
+        }
     }
 
     /** A recent output of {@code doctor}. It checks all groups, so the programs share its runs. */

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The processes of a batch's clients: two for each library, which start when they are first needed. Thread-safe. */
+/** The processes of a batch's clients: two for each library. Thread-safe. */
 final class Hosts {
     /** The member that runs in the second process, which faults kill and freeze. */
     static final int EXPOSED_MEMBER = 1;
@@ -38,7 +38,19 @@ final class Hosts {
         this.cluster = cluster;
         this.deliveries = deliveries;
         peers = new PopPeers(lab);
+        // Their hundreds of threads would otherwise leave the servers too little CPU.
+        lab.runClientsAfter(List.of("nice", "-n", "4"));
         operator = ApplicationHost.operator(lab, cluster.nameServer());
+    }
+
+    /** Starts the processes that programs need, one at a time, so that they do not start while the programs run. */
+    void prepare(List<Program> programs) {
+        for (Program program : programs) {
+            of(program.library(), 0);
+            if (program.steps().contains(new Step.Start(EXPOSED_MEMBER))) {
+                of(program.library(), EXPOSED_MEMBER);
+            }
+        }
     }
 
     ApplicationHost operator() {

@@ -64,7 +64,7 @@ final class Observer {
         delayedUntilNanos = System.nanoTime() + TIMEOUT_AFTER_DELAY.toNanos();
     }
 
-    /** A member that resumes after a freeze processes what it has fetched, whatever the others have committed. */
+    /** From now on, a commit does not rule out a repeat. */
     void distrustCommits() {
         trustsCommits = false;
     }

@@ -221,6 +221,10 @@ final class ProgramRun {
         history.add("the messages on " + brokers + " are lost", model -> model.lost(brokers, isNewGroup));
         isMoving = true;
         observer.expectDelay();
+        if (way == Way.BROADCAST) {
+            // Its file keeps the old offset until it has passed that, so each start moves it back again.
+            observer.distrustCommits();
+        }
     }
 
     private void settle() {
@@ -282,6 +286,7 @@ final class ProgramRun {
         } else if (fault == Fault.DRAIN) {
             history.add(broker + " is drained", model -> model.retired(broker));
         } else if (fault == Fault.FREEZE_CONSUMERS && running.contains(Hosts.EXPOSED_MEMBER)) {
+            // It resumes with what it has fetched, whatever the others have committed.
             observer.distrustCommits();
         }
     }
