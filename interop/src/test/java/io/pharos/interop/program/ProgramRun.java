@@ -59,7 +59,7 @@ final class ProgramRun {
     Result result() {
         Model model = history.model();
         return new Result(
-                name, program, model.violations().stream().findFirst().or(() -> violation), model.repeats(), history);
+                name, program, violation.or(() -> model.violations().stream().findFirst()), model.repeats(), history);
     }
 
     /** Does something, unless the program has already failed. */
