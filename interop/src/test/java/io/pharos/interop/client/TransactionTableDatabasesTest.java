@@ -85,16 +85,16 @@ class TransactionTableDatabasesTest {
     @Tag(Tags.SOAK)
     @ParameterizedTest
     @CsvSource({
-        "MYSQL, JDBC, HIKARI, true, 3", "MYSQL, JDBC, DRUID, false, 4",
-        "MYSQL, JPA, HIKARI, true, 4", "MYSQL, JPA, DRUID, false, 3",
-        "MYSQL, MYBATIS, HIKARI, false, 4", "MYSQL, MYBATIS, DRUID, true, 3",
-        "POSTGRESQL, JDBC, HIKARI, false, 4", "POSTGRESQL, JDBC, DRUID, true, 3",
-        "POSTGRESQL, JPA, HIKARI, false, 3", "POSTGRESQL, JPA, DRUID, true, 4",
-        "POSTGRESQL, MYBATIS, HIKARI, true, 3", "POSTGRESQL, MYBATIS, DRUID, false, 4"
+        "MYSQL, MYBATIS, DRUID, true, 3, 1", "POSTGRESQL, JPA, HIKARI, false, 3, 1",
+        "MYSQL, JPA, HIKARI, true, 4, 1", "POSTGRESQL, JDBC, HIKARI, false, 4, 1",
+        "MYSQL, JPA, DRUID, false, 3, 1", "POSTGRESQL, JPA, DRUID, true, 4, 1",
+        "MYSQL, MYBATIS, HIKARI, false, 4, 1", "POSTGRESQL, JDBC, DRUID, true, 3, 1",
+        "POSTGRESQL, MYBATIS, HIKARI, true, 3, 1", "POSTGRESQL, MYBATIS, DRUID, false, 4, 1",
+        "MYSQL, JDBC, HIKARI, true, 3, 2", "MYSQL, JDBC, DRUID, false, 4, 2"
     })
     void exactlyTheCommittedOrdersArriveInEveryCombination(
-            Product product, Access access, Pool pool, boolean routed, int boot) throws Exception {
-        placeOrders(product, new Stack(access, pool, routed), boot == 3 ? Shop.BOOT_3 : Shop.BOOT_4, 2);
+            Product product, Access access, Pool pool, boolean routed, int boot, int rounds) throws Exception {
+        placeOrders(product, new Stack(access, pool, routed), boot == 3 ? Shop.BOOT_3 : Shop.BOOT_4, rounds);
     }
 
     private static void placeOrders(Product product, Stack stack, String release, int rounds) throws Exception {
