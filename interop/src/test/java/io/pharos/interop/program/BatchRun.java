@@ -27,7 +27,7 @@ final class BatchRun {
         this.cluster = cluster;
         hosts = new Hosts(lab, cluster, this::delivered);
         for (Program program : batch.programs()) {
-            runs.add(new ProgramRun("p" + runs.size(), program, cluster, hosts));
+            runs.add(new ProgramRun("p" + runs.size(), new History(program, batch.excused()), cluster, hosts));
         }
     }
 
@@ -97,7 +97,13 @@ final class BatchRun {
                     hosts.prepare(batch.programs());
                 }
                 case FREEZE_CONSUMERS -> hosts.freeze();
-                default -> cluster.inject(fault);
+                default ->
+                    cluster.inject(
+                            fault,
+                            runs.stream()
+                                    .filter(ProgramRun::isInvisibleToDrain)
+                                    .map(run -> run.result().name())
+                                    .toList());
             }
             return true;
         } catch (RuntimeException failure) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** The servers of a batch, Pharos's or Apache RocketMQ's, and their faults. */
 final class Cluster implements AutoCloseable {
@@ -158,8 +158,8 @@ final class Cluster implements AutoCloseable {
         return command.output();
     }
 
-    /** Returns once the servers have recovered from it. */
-    void inject(Fault fault) {
+    /** Returns once the servers have recovered from it. A drain does not wait for the topics and groups that are {@code ignored}. */
+    void inject(Fault fault, List<String> ignored) {
         Broker master = master();
         switch (fault) {
             case RESTART_BROKER -> {
@@ -179,7 +179,7 @@ final class Cluster implements AutoCloseable {
                     mustRun("broker add " + lastGroup() + " --yes");
                 }
             }
-            case DRAIN -> drain(master);
+            case DRAIN -> drain(master, ignored);
             default -> throw new IllegalArgumentException(fault + " is no fault of a server");
         }
         awaitHealthy();
@@ -211,16 +211,13 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    private void drain(Broker master) {
+    private void drain(Broker master, List<String> ignored) {
         String name = master.name();
-        // A program that has failed, or a skip, leaves messages that nobody will consume.
-        String ignored = Stream.of(pharos("dlq list").output().split("\\s+", -1))
-                .filter(word -> word.matches("p\\d+"))
-                .map(group -> " --ignore-topic %DLQ%" + group)
-                .reduce("", String::concat);
-        // The balancer's clients move when their broker stops.
+        String options = ignored.stream()
+                .map(program -> " --ignore-group " + program + " --ignore-topic " + program)
+                .collect(Collectors.joining());
+        mustRun("drain " + name + " --yes --handover --quiet-period 2s --deadline 3m" + options);
         nodes.removeIf(node -> node.broker().equals(master));
-        mustRun("drain " + name + " --handover --quiet-period 2s --deadline 2m" + ignored);
         master.child().terminate();
         mustRun("broker remove " + name + " --yes");
     }

@@ -3,6 +3,7 @@ package io.pharos.interop.program;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -12,13 +13,19 @@ import java.util.stream.Collectors;
  */
 final class History {
     private final Program program;
+    private final Set<ClientLimit> excused;
     private final List<Event> events = new ArrayList<>();
     private Model model;
 
     private record Event(long nanos, String text, Consumer<Model> effect) {}
 
-    History(Program program) {
+    History(Program program, Set<ClientLimit> excused) {
         this.program = program;
+        this.excused = excused;
+    }
+
+    Program program() {
+        return program;
     }
 
     /** Adds an event that takes effect now. */
@@ -34,7 +41,7 @@ final class History {
     synchronized Model model() {
         if (model == null) {
             events.sort(Comparator.comparingLong(Event::nanos));
-            Model replayed = new Model(program.way(), program.from());
+            Model replayed = new Model(program.way(), program.from(), excused);
             events.forEach(event -> event.effect().accept(replayed));
             model = replayed;
         }

@@ -24,6 +24,8 @@ final class Model {
 
     private final Way way;
     private final From from;
+    private final Set<ClientLimit> excused;
+    private final Set<Integer> running = new HashSet<>();
     private final Map<Integer, Message> messages = new TreeMap<>();
     private final Map<Integer, Map<Integer, Claim>> readers = new HashMap<>();
 
@@ -35,6 +37,9 @@ final class Model {
 
     /** Where the queues ended that were lost or deleted. */
     private final Map<Queue, Long> abandonedEnds = new HashMap<>();
+
+    /** The members and queues for which an offset is known to be stored. */
+    private final Set<List<Object>> withOffset = new HashSet<>();
 
     private final List<Violation> violations = new ArrayList<>();
     private Optional<Integer> resetTo = Optional.empty();
@@ -52,7 +57,8 @@ final class Model {
         int failures;
     }
 
-    Model(Way way, From from) {
+    Model(Way way, From from, Set<ClientLimit> excused) {
+        this.excused = excused;
         this.way = way;
         this.from = from;
     }
@@ -74,15 +80,25 @@ final class Model {
 
     void sent(Message message) {
         messages.put(message.number(), message);
-        // A consumer that ignores redirects cannot be told that its offset belongs to another history.
-        boolean isReachable =
-                way != Way.PULL_RANGES || message.offset() >= abandonedEnds.getOrDefault(message.queue(), 0L);
         for (int reader : readers.keySet()) {
             Claim claim = claim(reader, message);
             claim.isAllowed = true;
-            claim.isOwed = message.isCertain() && isReachable;
+            claim.isOwed = message.isCertain()
+                    && limitOf(reader, message).filter(excused::contains).isEmpty();
             claim.isInOrder = true;
         }
+    }
+
+    private Optional<ClientLimit> limitOf(int reader, Message message) {
+        boolean isUncorrected = way == Way.PULL_RANGES || (way == Way.PULL && readers.size() > 1);
+        if (isUncorrected && message.offset() < abandonedEnds.getOrDefault(message.queue(), 0L)) {
+            return Optional.of(ClientLimit.OWN_OFFSET_FROM_BEFORE_A_BREAK);
+        }
+        boolean hasNoOffset = way == Way.BROADCAST
+                && from == From.LAST
+                && !running.contains(reader)
+                && !withOffset.contains(List.of(reader, message.queue()));
+        return hasNoOffset ? Optional.of(ClientLimit.BROADCAST_WITHOUT_OFFSET) : Optional.empty();
     }
 
     boolean hasStarted(int member) {
@@ -91,6 +107,7 @@ final class Model {
 
     void started(int member) {
         int reader = readerOf(member);
+        running.add(member);
         if (readers.putIfAbsent(reader, new HashMap<>()) != null) {
             isDisturbed = true;
             return;
@@ -148,6 +165,16 @@ final class Model {
                 .findFirst();
     }
 
+    void stopped(int member) {
+        isDisturbed = true;
+        running.remove(member);
+        readers.getOrDefault(member, Map.of()).forEach((number, claim) -> {
+            claim.isOwed &= limitOf(member, messages.get(number))
+                    .filter(excused::contains)
+                    .isEmpty();
+        });
+    }
+
     /** From now on, a message may be repeated until it is committed. */
     void disturbed() {
         isDisturbed = true;
@@ -156,6 +183,9 @@ final class Model {
     /** The offsets of the member's reader are stored, so what it has processed must not come again. */
     void committed(int member) {
         readers.get(readerOf(member)).forEach((number, claim) -> {
+            if (claim.successes > 0) {
+                withOffset.add(List.of(member, messages.get(number).queue()));
+            }
             // The retry of a failed message has no offset in the topic.
             claim.isAllowed &= claim.isOwed || claim.successes == 0 || claim.failures > 0;
         });

@@ -7,12 +7,13 @@ import io.pharos.interop.program.Program.From;
 import io.pharos.interop.program.Step.Outcome;
 import io.pharos.interop.program.Violation.Rule;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The model rejects each kind of wrong delivery, so that a passing program means something. */
 class ModelTest {
     private static Model withMessages(Way way, From from, Outcome... outcomes) {
-        Model model = new Model(way, from);
+        Model model = new Model(way, from, Set.of());
         for (int number = 0; number < outcomes.length; number++) {
             model.sent(new Message(number, outcomes[number], new Queue("a", 0), number, true));
         }

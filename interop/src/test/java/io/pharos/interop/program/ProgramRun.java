@@ -37,13 +37,13 @@ final class ProgramRun {
 
     private Optional<Violation> violation = Optional.empty();
 
-    ProgramRun(String name, Program program, Cluster cluster, Hosts hosts) {
+    ProgramRun(String name, History history, Cluster cluster, Hosts hosts) {
         this.name = name;
-        this.program = program;
+        this.history = history;
+        program = history.program();
         this.cluster = cluster;
         this.hosts = hosts;
         way = program.way();
-        history = new History(program);
         traffic = new Traffic(name, program, cluster, hosts, history);
         observer = new Observer(name, way, cluster, hosts, history);
     }
@@ -135,7 +135,7 @@ final class ProgramRun {
 
     private void stop(int member) {
         if (running.remove(member)) {
-            history.add("member " + member + " stops", Model::disturbed);
+            history.add("member " + member + " stops", model -> model.stopped(member));
             if (way.pops() || way == Way.ORDERLY) {
                 observer.expectDelay();
             }
@@ -268,6 +268,11 @@ final class ProgramRun {
         });
     }
 
+    /** Whether a drain must not wait for it, because it has failed or the group's offsets are not its own. */
+    boolean isInvisibleToDrain() {
+        return way.keepsOwnOffsets() || result().violation().isPresent();
+    }
+
     /** Tells the model of a fault that is about to happen. */
     void expect(Fault fault) {
         String broker = cluster.lastGroup();
@@ -278,6 +283,9 @@ final class ProgramRun {
             case KILL_CONSUMERS -> running.remove(Hosts.EXPOSED_MEMBER) && way == Way.BROADCAST;
             default -> false;
         };
+        if (fault == Fault.KILL_CONSUMERS) {
+            history.add("member 1 is gone", model -> model.stopped(Hosts.EXPOSED_MEMBER));
+        }
         if (losesCommits) {
             history.add("commits may be lost", model -> model.commitsLost(Hosts.EXPOSED_MEMBER));
         }

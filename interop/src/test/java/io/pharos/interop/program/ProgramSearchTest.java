@@ -51,8 +51,8 @@ class ProgramSearchTest {
                 .forEach(CompletableFuture::join);
 
         System.out.printf(
-                "%s programs, %s of them also on Apache RocketMQ, %s with a client's own bug, %d failed%n",
-                search.programs, search.compared, search.excused, failures.size());
+                "%s programs, %s of them also on Apache RocketMQ, %d failed%n",
+                search.programs, search.compared, failures.size());
         assertThat(failures).withFailMessage(() -> report(search)).isEmpty();
     }
 

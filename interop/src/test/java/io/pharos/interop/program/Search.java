@@ -25,7 +25,6 @@ final class Search {
     private final boolean compares;
     final AtomicInteger programs = new AtomicInteger();
     final AtomicInteger compared = new AtomicInteger();
-    final AtomicInteger excused = new AtomicInteger();
 
     /** {@code name} starts the names of its labs. Unless it {@code compares}, only the model judges. */
     Search(String name, Servers servers, boolean compares) {
@@ -51,9 +50,7 @@ final class Search {
             Optional<Result> other = onApache.stream()
                     .filter(each -> each.program().equals(result.program()))
                     .findFirst();
-            if (ClientBug.of(result).isPresent()) {
-                excused.incrementAndGet();
-            } else if (result.violation().isPresent()) {
+            if (result.violation().isPresent()) {
                 failures.add(other.map(result::beside).orElse(result));
             } else if (other.isPresent() && result.repeatsMoreThan(other.get())) {
                 suspects.add(result.program());
@@ -112,7 +109,7 @@ final class Search {
         }
         return runs.stream()
                 .flatMap(run -> run.join().stream())
-                .filter(result -> result.breaks(rule) && ClientBug.of(result).isEmpty())
+                .filter(result -> result.breaks(rule))
                 .map(Result::program)
                 .collect(Collectors.toSet());
     }

@@ -1,0 +1,43 @@
+package io.pharos.interop.program;
+
+import static io.pharos.interop.program.Library.JAVA_5_5_0;
+import static io.pharos.interop.program.Program.From.FIRST;
+import static io.pharos.interop.program.Program.From.LAST;
+import static io.pharos.interop.program.Step.Simple.RECREATE;
+import static io.pharos.interop.program.Step.Simple.SETTLE;
+
+import io.pharos.interop.program.Step.Send;
+import io.pharos.interop.program.Step.Start;
+import io.pharos.interop.program.Step.Stop;
+
+/**
+ * The skips that the model excuses, because no broker can avoid them. {@code docs/reference/delivery.md} lists them, and
+ * {@link ClientLimitsTest} shows each on Apache RocketMQ.
+ */
+enum ClientLimit {
+    /**
+     * A pull consumer has an offset of its own from before a break, and the queue has passed it again. It ignores the
+     * redirect, or the broker has taken it for another one of its group that it has already corrected.
+     */
+    OWN_OFFSET_FROM_BEFORE_A_BREAK(Program.of(
+            JAVA_5_5_0,
+            Way.PULL_RANGES,
+            FIRST,
+            new Send(2),
+            new Start(0),
+            SETTLE,
+            new Stop(0),
+            RECREATE,
+            new Send(3),
+            new Start(0))),
+
+    /** A broadcasting consumer that starts at the end stops before it has stored an offset for a queue. */
+    BROADCAST_WITHOUT_OFFSET(
+            Program.of(JAVA_5_5_0, Way.BROADCAST, LAST, new Start(0), new Stop(0), new Send(1), new Start(0)));
+
+    final Program example;
+
+    ClientLimit(Program example) {
+        this.example = example;
+    }
+}
