@@ -23,6 +23,7 @@ import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -161,7 +162,10 @@ class PopOutcomeTest extends ClusterFixture {
         send(topic, 0, 1);
         PopConsumer consumer = builder(request -> request instanceof AckMessage
                         ? arrived.thenApply(now -> request)
-                        : CompletableFuture.completedFuture(request instanceof BulkPop bulk ? bulk.pop() : request))
+                        : CompletableFuture.completedFuture(
+                                request instanceof NamedPop named && named.pop() instanceof BulkPop bulk
+                                        ? bulk.pop()
+                                        : request))
                 .startPopping();
         PoppedMessage message = consumer.receive(1, INVISIBLE, TIMEOUT).get(0);
         CompletableFuture<Void> acknowledged = consumer.ackAsync(message);

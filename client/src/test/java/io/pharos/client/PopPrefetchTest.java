@@ -23,6 +23,7 @@ import io.pharos.protocol.broker.ConsumeStats;
 import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.testkit.ManualClock;
 import java.time.Duration;
@@ -85,12 +86,11 @@ class PopPrefetchTest extends ClusterFixture {
     private Rpc recording(Rpc real) {
         return new Rpc() {
             @Override
-            public CompletableFuture<Command> call(String address, Request request, Duration timeout) {
+            public CompletableFuture<Command> call(String address, Request sent, Duration timeout) {
+                Request request = sent instanceof NamedPop named ? named.pop() : sent;
                 requests.add(request);
                 return real.call(
-                        address,
-                        brokerIgnoresBulkPops && request instanceof BulkPop bulk ? bulk.pop() : request,
-                        timeout);
+                        address, brokerIgnoresBulkPops && request instanceof BulkPop bulk ? bulk.pop() : sent, timeout);
             }
 
             @Override
