@@ -233,16 +233,23 @@ class GroupStartTest {
     }
 
     @Test
-    void pollingGroupThatNeverCommitsStartsAtTheEndEachTime() throws Exception {
+    void pollingGroupKeepsItsStartUntilItReceivesMessagesWithoutCommitting() throws Exception {
         subscribe(broker, LITE_PULL);
-        send(broker, "new0");
         assertThat(readFromLast(broker, LITE_PULL)).isEmpty();
-
+        send(broker, "new0");
         restart();
         subscribe(broker, LITE_PULL);
-        commitInAnotherQueue();
+        assertThat(readFromLast(broker, LITE_PULL))
+                .as("it had nothing to commit")
+                .containsExactly("new0");
 
-        assertThat(readFromLast(broker, LITE_PULL)).isEmpty();
+        send(broker, "new1");
+        restart();
+        subscribe(broker, LITE_PULL);
+
+        assertThat(readFromLast(broker, LITE_PULL))
+                .as("it wants the end each time")
+                .isEmpty();
     }
 
     @Test

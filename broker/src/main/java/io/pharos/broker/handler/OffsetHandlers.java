@@ -120,15 +120,15 @@ public final class OffsetHandlers {
         if (offsets.find(group, request.topic(), request.queueId()).isPresent()) {
             return CompletableFuture.completedFuture(offsetOf(request, connectionId));
         }
-        // A consumer's query can precede its heartbeat. Pharos's tools ask for the stored offset alone.
-        boolean isConsumer =
-                clients.member(group, connectionId) != null || !Boolean.FALSE.equals(request.setZeroIfNotFound());
-        if (isConsumer && directory.hasGroup(group)) {
+        if (clients.member(group, connectionId) != null) {
+            starts.restarted(group, request.topic());
+        } else if (!Boolean.FALSE.equals(request.setZeroIfNotFound()) && directory.hasGroup(group)) {
+            // A consumer's query can precede its heartbeat. Pharos's tools ask for the stored offset alone.
             starts.subscribed(group, request.topic(), false);
         }
         // Finding the start in the queue may read from disk.
         return starts.settle(group, request.topic())
-                .thenCompose(settled -> delayingErrors(() -> starts.find(group, request.topic()) == null
+                .thenCompose(settled -> delayingErrors(() -> !starts.applies(group, request.topic())
                         ? CompletableFuture.completedFuture(offsetOf(request, connectionId))
                         : CompletableFuture.supplyAsync(
                                         () -> delayingErrors(() ->

@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.position.internal.Start;
+import io.pharos.broker.position.internal.Start.State;
 import io.pharos.broker.position.internal.StartPeers;
 import io.pharos.broker.position.internal.Starts;
 import io.pharos.protocol.frame.Quoted;
@@ -58,22 +59,47 @@ final class GroupStarts implements Starts {
     @Override
     public void subscribed(String group, String topic, boolean keepsOffsets) {
         GroupTopic key = new GroupTopic(group, topic);
-        if (find(key) == null && record(key, keepsOffsets, false) && keepsOffsets) {
+        if (find(key) == null && record(key, keepsOffsets ? State.BINDING : State.PROVISIONAL) && keepsOffsets) {
             CompletableFuture<?> unused = settle(group, topic);
         }
     }
 
     @Override
     public void restarted(String group, String topic) {
-        record(new GroupTopic(group, topic), false, true);
+        record(new GroupTopic(group, topic), State.IDLE);
     }
 
-    private synchronized boolean record(GroupTopic key, boolean isBinding, boolean replaces) {
-        if (find(key) != null || (!isBinding && !replaces && table.find(key) != null)) {
+    @Override
+    public void delivered(String group, String topic) {
+        GroupTopic key = new GroupTopic(group, topic);
+        Start start = table.find(key);
+        if (start != null && start.state() == State.IDLE) {
+            synchronized (this) {
+                if (start.equals(table.find(key))) {
+                    put(key, start.in(State.PROVISIONAL));
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean applies(String group, String topic) {
+        return applicable(new GroupTopic(group, topic)) != null;
+    }
+
+    private @Nullable Start applicable(GroupTopic key) {
+        Start recorded = table.find(key);
+        return recorded != null && recorded.state() == State.IDLE ? recorded : find(key);
+    }
+
+    /** A start replaces only a weaker one. */
+    private synchronized boolean record(GroupTopic key, State state) {
+        Start recorded = table.find(key);
+        if (find(key) != null || (recorded != null && recorded.state().compareTo(state) <= 0)) {
             return false;
         }
         long now = clock.wallMillis();
-        return put(key, new Start(ends.logEnd(), now, now, isBinding));
+        return put(key, new Start(ends.logEnd(), now, now, state));
     }
 
     /** A retry topic is always read whole. */
@@ -107,13 +133,13 @@ final class GroupStarts implements Starts {
 
     private @Nullable Start find(GroupTopic key) {
         Start recorded = table.find(key);
-        if (recorded != null && recorded.isBinding()) {
+        if (recorded != null && recorded.state() == State.BINDING) {
             return recorded;
         }
         if (!hasOffsets(key)) {
             return null;
         }
-        return recorded == null ? Start.BEFORE_ALL : recorded.binding();
+        return recorded == null ? Start.BEFORE_ALL : recorded.in(State.BINDING);
     }
 
     private boolean hasOffsets(GroupTopic key) {
@@ -141,7 +167,7 @@ final class GroupStarts implements Starts {
 
     @Override
     public OptionalLong offset(String group, String topic, int queueId) {
-        Start start = find(group, topic);
+        Start start = applicable(new GroupTopic(group, topic));
         if (start == null || !bounds.exists(topic, queueId)) {
             return OptionalLong.empty();
         }

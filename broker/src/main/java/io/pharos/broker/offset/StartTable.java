@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * so an older build skips them. Thread-safe.
  *
  * <pre>
- * start LOG_OFFSET MILLIS LOCAL_MILLIS IS_BINDING TOPIC&#64;GROUP
+ * start LOG_OFFSET MILLIS LOCAL_MILLIS true|idle|false TOPIC&#64;GROUP
  * nostart TOPIC&#64;GROUP
  * </pre>
  */
@@ -51,13 +51,13 @@ final class StartTable {
     /** The log has lost its records from an offset on, so the messages that replace them are newer than every start. */
     synchronized void rewind(long logEnd) {
         starts.replaceAll((key, start) -> start.logOffset() > logEnd
-                ? new Start(logEnd, start.millis(), start.localMillis(), start.isBinding())
+                ? new Start(logEnd, start.millis(), start.localMillis(), start.state())
                 : start);
     }
 
     private static String line(GroupTopic key, Start start) {
-        return "start " + start.logOffset() + " " + start.millis() + " " + start.localMillis() + " " + start.isBinding()
-                + " " + key.key();
+        return "start " + start.logOffset() + " " + start.millis() + " " + start.localMillis() + " "
+                + textOf(start.state()) + " " + key.key();
     }
 
     List<String> lines() {
@@ -81,9 +81,25 @@ final class StartTable {
                                 Long.parseLong(fields[1]),
                                 Long.parseLong(fields[2]),
                                 Long.parseLong(fields[3]),
-                                Boolean.parseBoolean(fields[4])));
+                                stateOf(fields[4])));
             }
         }
+    }
+
+    private static String textOf(Start.State state) {
+        return switch (state) {
+            case BINDING -> "true";
+            case IDLE -> "idle";
+            case PROVISIONAL -> "false";
+        };
+    }
+
+    private static Start.State stateOf(String text) {
+        return switch (text) {
+            case "true" -> Start.State.BINDING;
+            case "idle" -> Start.State.IDLE;
+            default -> Start.State.PROVISIONAL;
+        };
     }
 
     synchronized void replace(List<String> lines) {

@@ -14,8 +14,14 @@ public interface Starts {
      */
     void subscribed(String group, String topic, boolean keepsOffsets);
 
-    /** A consumer starts anew, which replaces a start that is not binding. */
+    /** A member that may poll starts, which replaces a provisional start. */
     void restarted(String group, String topic);
+
+    /** The group has received messages. */
+    void delivered(String group, String topic);
+
+    /** Whether the group has a start that applies here. */
+    boolean applies(String group, String topic);
 
     /** The group's binding start, if this broker knows one. */
     @Nullable
@@ -27,7 +33,7 @@ public interface Starts {
     /** Completes once the reachable broker groups of the topic agree on the group's start. Never fails. */
     CompletableFuture<?> settle(String group, String topic);
 
-    /** The first message of a queue that is newer than the group's binding start; empty without one. May block. */
+    /** The first message of a queue that is newer than the group's start; empty if none applies. May block. */
     OptionalLong offset(String group, String topic, int queueId);
 
     ExtensionPoint<StartPeers> peers();

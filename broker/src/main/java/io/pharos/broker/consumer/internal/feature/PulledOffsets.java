@@ -207,6 +207,9 @@ final class PulledOffsets implements Progress, PullPositions {
         positions.delivered(connectionId, group, topic, queueId, next);
         if (groups.test(group)) {
             offsets.pulled(group, topic, queueId, from, next);
+            if (next > from) {
+                positions.starts().delivered(group, topic);
+            }
             long groupOffset = find(group, topic, queueId).orElse(0);
             clients.positions().pulled(group, new QueueName(topic, queueId), connectionId, from, next, groupOffset);
             stuck.pulled(group, topic, queueId, connectionId);
