@@ -109,7 +109,7 @@ final class PullApplication implements RemotingApplicationAgent.Running {
     @Override
     public synchronized void seekToOldest() throws IOException, MQClientException {
         for (MessageQueue queue : consumer.fetchSubscribeMessageQueues(setup.program())) {
-            store(queue, consumer.minOffset(queue));
+            store(queue, 0);
         }
     }
 

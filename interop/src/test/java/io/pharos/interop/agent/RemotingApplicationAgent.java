@@ -114,6 +114,8 @@ public final class RemotingApplicationAgent {
         System.setProperty("rocketmq.log.level", "WARN");
         // Offset files outlive the process, and its home directory.
         System.setProperty("rocketmq.client.localOffsetStoreDir", arguments[1]);
+        // The first route query of a process loads many classes, and a consumer's has a short timeout.
+        new LongTimeoutProducer(arguments[0], "warm-up", null).start();
         Ledger ledger = new Ledger(BackgroundCommands.LEDGER);
         BackgroundCommands.serve(ledger, new RemotingApplicationAgent(arguments[0], ledger)::run);
     }

@@ -32,6 +32,9 @@ final class Model {
     /** The messages that a broker no longer has. */
     private final Set<Integer> removed = new HashSet<>();
 
+    /** The messages in unknown queues that may have been on a broker that no longer has them. */
+    private final Set<Integer> maybeRemoved = new HashSet<>();
+
     /** The queues whose first message is gone. In the others, a consumer that asks for the end may start at 0. */
     private final Set<Queue> trimmed = new HashSet<>();
 
@@ -220,7 +223,8 @@ final class Model {
             Claim claim = claim(reader, message);
             boolean isAhead = message.number() >= first;
             claim.isInOrder &= claim.isOwed;
-            claim.isOwed = isAhead && (claim.isOwed || (isBinding && message.isCertain()));
+            claim.isOwed = isAhead
+                    && (claim.isOwed || (isBinding && message.isCertain() && !maybeRemoved.contains(message.number())));
             claim.isAllowed |= isAhead;
         }
     }
@@ -257,9 +261,7 @@ final class Model {
     private void remove(Predicate<Message> which, boolean cancelsDebt) {
         isDisturbed = true;
         for (Message message : stored().stream().filter(which).toList()) {
-            if (!message.queue().equals(Queue.UNKNOWN) || cancelsDebt) {
-                removed.add(message.number());
-            }
+            (message.queue().equals(Queue.UNKNOWN) ? maybeRemoved : removed).add(message.number());
             if (cancelsDebt) {
                 readers.keySet().forEach(reader -> claim(reader, message).isOwed = false);
             }
