@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ public final class GrpcApplicationAgent {
                     try {
                         consumer.close();
                     } catch (IOException failure) {
-                        failure.printStackTrace();
+                        throw new UncheckedIOException(failure);
                     }
                 })
                 .start();

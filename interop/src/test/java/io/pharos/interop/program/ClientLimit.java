@@ -19,25 +19,27 @@ enum ClientLimit {
      * A pull consumer has an offset of its own from before a break, and the queue has passed it again. It ignores the
      * redirect, or the broker has taken it for another one of its group that it has already corrected.
      */
-    OWN_OFFSET_FROM_BEFORE_A_BREAK(Program.of(
-            JAVA_5_5_0,
-            Way.PULL_RANGES,
-            FIRST,
-            new Send(2),
-            new Start(0),
-            SETTLE,
-            new Stop(0),
-            RECREATE,
-            new Send(3),
-            new Start(0))),
+    OWN_OFFSET_FROM_BEFORE_A_BREAK,
 
     /** A broadcasting consumer that starts at the end stops before it has stored an offset for a queue. */
-    BROADCAST_WITHOUT_OFFSET(
-            Program.of(JAVA_5_5_0, Way.BROADCAST, LAST, new Start(0), new Stop(0), new Send(1), new Start(0)));
+    BROADCAST_WITHOUT_OFFSET;
 
-    final Program example;
-
-    ClientLimit(Program example) {
-        this.example = example;
+    Program example() {
+        return switch (this) {
+            case OWN_OFFSET_FROM_BEFORE_A_BREAK ->
+                Program.of(
+                        JAVA_5_5_0,
+                        Way.PULL_RANGES,
+                        FIRST,
+                        new Send(2),
+                        new Start(0),
+                        SETTLE,
+                        new Stop(0),
+                        RECREATE,
+                        new Send(3),
+                        new Start(0));
+            case BROADCAST_WITHOUT_OFFSET ->
+                Program.of(JAVA_5_5_0, Way.BROADCAST, LAST, new Start(0), new Stop(0), new Send(1), new Start(0));
+        };
     }
 }

@@ -17,7 +17,7 @@ class ClientLimitsTest {
     @Test
     void eachExampleSkipsMessagesOnApache() {
         List<Program> examples =
-                Stream.of(ClientLimit.values()).map(limit -> limit.example).toList();
+                Stream.of(ClientLimit.values()).map(ClientLimit::example).toList();
 
         List<Result> results = BatchRun.run(
                 getClass().getSimpleName(), Servers.APACHE, new Batch(Topology.ONE_GROUP, examples, Set.of()));
