@@ -352,7 +352,7 @@ class AccessMatrixTest {
                 new CreateGroup(GroupConfig.of(group)),
                 new CreateGroups(List.of(GroupConfig.of(group))),
                 new DeleteTopics(List.of(topic)),
-                new DeleteGroups(List.of(group), true),
+                new DeleteGroups(List.of(group), false),
                 new LockQueues(false, group, "client", queues, false),
                 new LockQueues(true, group, "client", queues, false),
                 new CheckClientConfig("client", group, null, Subscription.toTags(topic, "*", 0)),
