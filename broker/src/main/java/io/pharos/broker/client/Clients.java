@@ -105,16 +105,21 @@ public final class Clients {
     public MovingMembers movingMembers() {
         return new MovingMembers() {
             @Override
-            public void expect(List<Away> members) {
-                restored.expectFromOtherRegion(members);
+            public byte[] export() {
+                return MemberLines.encodeAll(members(Map.of()));
+            }
+
+            @Override
+            public void expect(String lines) {
+                restored.expectFromOtherRegion(MemberLines.decodeAll(lines));
                 memberships
                         .groups()
                         .forEach((name, group) -> group.clientIds().forEach(id -> restored.settle(name, id)));
             }
 
             @Override
-            public boolean retain(List<Away> members) {
-                restored.retain(members).forEach(group -> notifier.changed(group, true));
+            public boolean retain(String lines) {
+                restored.retain(MemberLines.decodeAll(lines)).forEach(group -> notifier.changed(group, true));
                 return !restored.members().isEmpty();
             }
         };

@@ -6,7 +6,6 @@ import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
 import io.pharos.base.Scheduler;
-import io.pharos.broker.client.internal.MemberLines;
 import io.pharos.protocol.frame.RequestFailed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -62,7 +62,9 @@ class RestoredMembersTest {
     @Test
     void memberOfTheOtherRegionHasTimeToRefreshItsRouteAndSendAHeartbeat() {
         world.clients.masterService().start();
-        world.clients.movingMembers().expect(List.of(away("a", 0), away("b", 1)));
+        world.clients
+                .movingMembers()
+                .expect(MemberLines.encode(away("a", 0)) + "\n" + MemberLines.encode(away("b", 1)));
         FakeConnection a = world.connect();
 
         for (int seconds = 0; seconds < 60; seconds += 4) {

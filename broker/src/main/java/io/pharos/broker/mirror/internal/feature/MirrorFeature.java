@@ -72,7 +72,7 @@ public final class MirrorFeature implements MirrorHost {
     final StorageFeature storage;
     final MirrorState state = new MirrorState(this::sealed);
     final SavedTails tails;
-    final MemberTransfer members;
+    final MemberTransfer transfer;
 
     private final Supplier<BrokerConfig> config;
     private final Offsets offsets;
@@ -92,7 +92,7 @@ public final class MirrorFeature implements MirrorHost {
 
     public MirrorFeature(
             FeatureContext context, StorageFeature storage, Offsets offsets, TierFeature tier, Clients clients) {
-        members = new MemberTransfer(clients);
+        transfer = new MemberTransfer(clients.movingMembers());
         config = context.config();
         this.storage = storage;
         this.offsets = offsets;
@@ -275,7 +275,7 @@ public final class MirrorFeature implements MirrorHost {
         }
         String formerMaster = require().region.formerLeader();
         if (facts().startedTerm() < term && !promoted && formerMaster != null) {
-            members.takeFrom(formerMaster, require().context);
+            transfer.takeFrom(formerMaster, require().context);
         }
         services.run();
         if (promoted) {

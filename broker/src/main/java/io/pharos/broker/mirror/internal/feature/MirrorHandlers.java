@@ -101,7 +101,7 @@ final class MirrorHandlers {
                     ResponseCode.NO_PERMISSION,
                     "only a replica may list all members; add its address to haAllow, or give all brokers a peerAccessKey");
         }
-        return Reply.ok(mirror.members.export());
+        return Reply.ok(mirror.transfer.members().export());
     }
 
     private static <T> CompletableFuture<T> onLoop(Running running, Supplier<T> task) {
