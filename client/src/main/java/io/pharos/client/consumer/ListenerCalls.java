@@ -286,7 +286,7 @@ final class ListenerCalls {
             if (cause != null && hasNotRun) {
                 if (failures.allows()) {
                     LOG.warn(
-                            "listener's executor has not run a call, which is repeated; lower maxUnacknowledged group=[{}]"
+                            "listener's executor has not run a call, which is repeated (lower maxUnacknowledged) group=[{}]"
                                     + " reason=[{}]",
                             settings.group(),
                             cause.toString());
