@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -96,8 +97,8 @@ public record RepairFeature(
                                         0,
                                         cuts.get(queueId).to()))
                         .toArray(CompletableFuture<?>[]::new)));
-                freeOrderlyConsumers(group, request.topic(), cuts);
             }
+            clients.registry().groups().keySet().forEach(group -> freeOrderlyConsumers(group, request.topic(), cuts));
         }
         return Reply.ok(ExtFields.builder().put(PurgeTopic.BEGUN, begun).build(), PurgeTopic.encode(cuts));
     }
@@ -108,11 +109,17 @@ public record RepairFeature(
             return;
         }
         SortedMap<Integer, Long> targets = new TreeMap<>();
-        offsets.of(group, topic).forEach((queueId, offset) -> {
-            if (queueId < cuts.size() && offset < cuts.get(queueId).to()) {
-                targets.put(queueId, cuts.get(queueId).to());
+        for (int queueId = 0; queueId < cuts.size(); queueId++) {
+            OptionalLong offset = offsets.find(group, topic, queueId);
+            PurgeTopic.Cut cut = cuts.get(queueId);
+            // A consumer that is blocked on its first message may not have committed yet.
+            boolean mayHoldPurged = offset.isPresent()
+                    ? offset.getAsLong() < cut.to()
+                    : offsets.findPulled(group, topic, queueId).orElse(0) > cut.from() && cut.from() < cut.to();
+            if (mayHoldPurged) {
+                targets.put(queueId, cut.to());
             }
-        });
+        }
         if (!targets.isEmpty()) {
             offsets.reset(group, topic, targets);
             progress.notices().reset(group, topic, targets.keySet(), ResetNotices.BLOCKED_AFTER);
