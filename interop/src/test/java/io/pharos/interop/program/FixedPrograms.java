@@ -181,11 +181,12 @@ final class FixedPrograms {
         return new Batch(Topology.ELECTED, everyWayThrough(ELECT, JAVA_5_5_0));
     }
 
+    /** A broadcasting consumer of 4.9 forgets its offsets at each timeout, so {@code PositionsInteropTest} controls its timing. */
     private static List<Program> everyWayThrough(Fault fault, Library remoting) {
         return Stream.of(Way.values())
                 .filter(way -> way.isGrpc() || remoting.supports(way))
                 .map(way -> Program.of(
-                        way.isGrpc() ? GRPC_JAVA : remoting,
+                        way.isGrpc() ? GRPC_JAVA : way == BROADCAST ? JAVA_5_5_0 : remoting,
                         way,
                         LAST,
                         new Start(0),

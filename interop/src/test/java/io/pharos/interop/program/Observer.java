@@ -118,6 +118,10 @@ final class Observer {
         if (trustsCommits
                 && history.model().blocker().isEmpty()
                 && (way.keepsOwnOffsets() || within(COMMIT_TIMEOUT, LAG_POLL, this::hasCommitted))) {
+            if (way.pops()) {
+                // An acknowledgement that came late may have crossed a redelivery.
+                pause();
+            }
             members.forEach(member -> history.add("committed", model -> model.committed(member)));
         }
     }
