@@ -146,7 +146,10 @@ public final class OffsetHandlers {
         OptionalLong start =
                 offsets.positions().starts().offset(request.consumerGroup(), request.topic(), request.queueId());
         if (Boolean.FALSE.equals(request.setZeroIfNotFound())) {
-            ExtFields added = start.isPresent()
+            // Until the group's start is binding, Pharos's client knows better, such as that it subscribed before the
+            // topic existed.
+            boolean isBinding = offsets.positions().starts().find(request.consumerGroup(), request.topic()) != null;
+            ExtFields added = start.isPresent() && isBinding
                     ? ExtFields.of(
                             QueryConsumerOffset.ADDED_QUEUE_OFFSET, Long.toString(Math.max(min, start.getAsLong())))
                     : ExtFields.EMPTY;
