@@ -2,6 +2,7 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -11,14 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A broker's runtime statistics. */
 public record BrokerRuntime(KeyValues stats) {
-    private static final String ENFORCED_PERMISSION = "pharosEnforcedPermission";
-    private static final String OPEN_TRANSACTIONS = "pharosOpenTransactions";
     private static final Pattern UPTIME =
             Pattern.compile("\\[ ([\\d,]+) days, (\\d+) hours, (\\d+) minutes, (\\d+) seconds ]");
 
     /** Whether the broker, when read-only, rejects producers, accepts send-backs and can skip delayed messages. */
     public boolean supportsDrain() {
-        return stats.has(ENFORCED_PERMISSION);
+        return stats.has(RuntimeKeys.ENFORCED_PERMISSION);
     }
 
     /** Null for Apache RocketMQ. */
@@ -33,22 +32,22 @@ public record BrokerRuntime(KeyValues stats) {
 
     /** Whether the broker can list and release its open transactions and pending timers. */
     public boolean listsDeferred() {
-        return stats.has(OPEN_TRANSACTIONS);
+        return stats.has(RuntimeKeys.OPEN_TRANSACTIONS);
     }
 
     /** Only if the broker {@link #listsDeferred}. */
     public long openTransactions() {
-        return stats.number(OPEN_TRANSACTIONS);
+        return stats.number(RuntimeKeys.OPEN_TRANSACTIONS);
     }
 
     /** Whether the broker is known to reject every producer now. */
     public boolean rejectsProducers() {
-        return supportsDrain() && !Permissions.canWrite((int) stats.number(ENFORCED_PERMISSION));
+        return supportsDrain() && !Permissions.canWrite((int) stats.number(RuntimeKeys.ENFORCED_PERMISSION));
     }
 
     /** How long a read-only Pharos broker still accepts producers. */
     public Duration graceLeft() {
-        return Duration.ofMillis(stats.number("pharosPermissionGraceMillisLeft"));
+        return Duration.ofMillis(stats.number(RuntimeKeys.PERMISSION_GRACE_MILLIS_LEFT));
     }
 
     public long bootMillis() {
@@ -78,7 +77,7 @@ public record BrokerRuntime(KeyValues stats) {
 
     /** Why its disk accepts no sends, whatever its role; null if it does, or if the broker does not report that. */
     public @Nullable String storeProblem() {
-        return stats.values().get("pharosStoreProblem");
+        return stats.values().get(RuntimeKeys.STORE_PROBLEM);
     }
 
     /** Each background job whose last run has failed, with the cause; empty if the broker does not report them. */
@@ -88,7 +87,7 @@ public record BrokerRuntime(KeyValues stats) {
 
     /** The corrupt messages that consumers have skipped since its start; 0 if the broker does not report them. */
     public long corruptMessages() {
-        String key = "pharosCorruptMessages";
+        String key = RuntimeKeys.CORRUPT_MESSAGES;
         return stats.has(key) ? stats.number(key) : 0;
     }
 

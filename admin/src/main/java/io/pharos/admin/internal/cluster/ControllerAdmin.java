@@ -13,6 +13,7 @@ import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries the controllers and moves the master role. */
 public final class ControllerAdmin {
-    static final String RUNTIME_KEY = "pharosControllerAddr";
 
     private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ROUTE_POLL = Duration.ofMillis(50);
@@ -200,7 +200,7 @@ public final class ControllerAdmin {
                         .runtime()
                         .stats()
                         .values()
-                        .get(RUNTIME_KEY);
+                        .get(RuntimeKeys.CONTROLLER_ADDR);
                 if (list != null) {
                     return addresses(list);
                 }
@@ -260,7 +260,7 @@ public final class ControllerAdmin {
         // A new controller leader counts a replica as down until its first heartbeat.
         try {
             Map<String, String> runtime = runtimeAt(broker, member.address());
-            return Long.toString(member.id()).equals(runtime.get("pharosReplicaId")) ? runtime : Map.of();
+            return Long.toString(member.id()).equals(runtime.get(RuntimeKeys.REPLICA_ID)) ? runtime : Map.of();
         } catch (AdminException down) {
             return Map.of();
         }

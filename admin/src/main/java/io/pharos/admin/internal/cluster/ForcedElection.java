@@ -7,6 +7,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Epoch;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -50,11 +51,11 @@ public record ForcedElection(String broker, long replica, List<Candidate> replic
         }
 
         List<Epoch> epochs() {
-            return Epoch.parse(runtime.getOrDefault(LogSummary.EPOCHS, ""));
+            return Epoch.parse(runtime.getOrDefault(RuntimeKeys.LOG_EPOCHS, ""));
         }
 
         boolean isServing() {
-            return "master".equals(runtime.get("pharosRole"));
+            return "master".equals(runtime.get(RuntimeKeys.ROLE));
         }
     }
 

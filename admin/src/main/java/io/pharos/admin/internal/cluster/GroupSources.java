@@ -10,6 +10,7 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,9 +32,6 @@ record GroupSources(
         List<Registered> registered,
         Map<Long, String> recorded,
         GetSyncStateData.@Nullable Group decided) {
-    private static final String PROBLEM = "pharosReplicationProblem";
-    private static final String REPLICA_ID = "pharosReplicaId";
-    private static final String EPOCH = "pharosMasterEpoch";
 
     /** A registered process, which has either a report or a failure. */
     record Registered(
@@ -63,7 +61,8 @@ record GroupSources(
             List<String> readOnlyAt,
             Function<String, Partial<Optional<Report>>> probe) {
         Registered newest = registered.stream()
-                .max(Comparator.comparing((Registered process) -> requireNonNullElse(process.number(EPOCH), -1L))
+                .max(Comparator.comparing((Registered process) ->
+                                requireNonNullElse(process.number(RuntimeKeys.MASTER_EPOCH), -1L))
                         .thenComparing(process -> process.brokerId == 0))
                 .orElseGet(() -> new Registered(0, "", null, null));
         List<Long> set = syncStateSet(newest.report);
@@ -84,9 +83,9 @@ record GroupSources(
                 cluster,
                 name,
                 controllers,
-                decided == null ? newest.number(EPOCH) : Long.valueOf(decided.masterEpoch()),
+                decided == null ? newest.number(RuntimeKeys.MASTER_EPOCH) : Long.valueOf(decided.masterEpoch()),
                 set,
-                newest.number("pharosMinInSyncReplicas"),
+                newest.number(RuntimeKeys.MIN_IN_SYNC_REPLICAS),
                 replicas,
                 level == 0 ? null : level,
                 readOnlyAt);
@@ -125,7 +124,7 @@ record GroupSources(
                 true,
                 inSync,
                 isMaster ? null : lag(report.stats().commitLogOffset()),
-                report.text(PROBLEM),
+                report.text(RuntimeKeys.REPLICATION_PROBLEM),
                 LogSummary.of(report.runtime().stats().values()),
                 report.stats().build(),
                 report.stats().storeProblem(),
@@ -195,11 +194,11 @@ record GroupSources(
                     .findFirst()
                     .orElse(null);
         }
-        long own = requireNonNullElse(report.number(REPLICA_ID), 0L);
+        long own = requireNonNullElse(report.number(RuntimeKeys.REPLICA_ID), 0L);
         if (!name.equals(report.config().values().get("brokerName")) || (own != 0 && id != 0 && own != id)) {
             return null;
         }
-        return Stream.of("pharosRegistrationProblem", PROBLEM)
+        return Stream.of(RuntimeKeys.REGISTRATION_PROBLEM, RuntimeKeys.REPLICATION_PROBLEM)
                 .flatMap(key -> Stream.ofNullable(report.text(key)))
                 .findFirst()
                 .map(problem -> ": " + problem)
@@ -224,7 +223,7 @@ record GroupSources(
 
     /** A master registers as 0, whatever its id at the controller. */
     private long idOf(Registered process) {
-        Long own = process.number(REPLICA_ID);
+        Long own = process.number(RuntimeKeys.REPLICA_ID);
         return own != null
                 ? own
                 : members().stream()
@@ -242,7 +241,7 @@ record GroupSources(
                     .sorted()
                     .toList();
         }
-        String ids = newest == null ? null : newest.text("pharosSyncStateSet");
+        String ids = newest == null ? null : newest.text(RuntimeKeys.SYNC_STATE_SET);
         return ids == null
                 ? null
                 : Stream.of(ids.split(",", -1))

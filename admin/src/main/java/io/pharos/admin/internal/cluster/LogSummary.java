@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.cluster;
 
 import io.pharos.protocol.internal.replication.Epoch;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,6 @@ public record LogSummary(
         long end,
         @Nullable Long corruptAt,
         boolean lacksUnexpired) {
-    static final String EPOCHS = "pharosLogEpochs";
 
     /** Reads a broker's runtime info; null if that has no log offsets. */
     public static @Nullable LogSummary of(Map<String, String> runtime) {
@@ -26,7 +26,7 @@ public record LogSummary(
         if (start == null || end == null) {
             return null;
         }
-        String epochs = runtime.get(EPOCHS);
+        String epochs = runtime.get(RuntimeKeys.LOG_EPOCHS);
         return new LogSummary(
                 epochs == null
                         ? null
@@ -36,8 +36,8 @@ public record LogSummary(
                                 .orElse(0)),
                 start,
                 end,
-                number(runtime, "pharosLogCorruptAt"),
-                Boolean.parseBoolean(runtime.get("pharosLogLacksUnexpired")));
+                number(runtime, RuntimeKeys.LOG_CORRUPT_AT),
+                Boolean.parseBoolean(runtime.get(RuntimeKeys.LOG_LACKS_UNEXPIRED)));
     }
 
     static @Nullable Long number(Map<String, String> runtime, String key) {

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.cluster;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,7 @@ public record Report(BrokerRuntime runtime, KeyValues config, int permission, St
     public List<String> controllers() {
         String list = !runtime.supportsDrain() && config.isTrue("enableControllerMode")
                 ? config.values().get("controllerAddr")
-                : text(ControllerAdmin.RUNTIME_KEY);
+                : text(RuntimeKeys.CONTROLLER_ADDR);
         return ControllerAdmin.addresses(requireNonNullElse(list, ""));
     }
 

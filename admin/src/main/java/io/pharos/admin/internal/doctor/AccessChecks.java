@@ -10,6 +10,7 @@ import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.route.KvTable;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds broker groups of one cluster that decide differently, and access control that protects less than it seems to. */
 final class AccessChecks {
-    private static final String MODE = "pharosAccessMode";
     private static final int MAX_EXAMPLES = 5;
 
     private AccessChecks() {}
@@ -45,12 +45,12 @@ final class AccessChecks {
                                 .table())
                 .value()
                 .forEach((address, info) -> {
-                    Optional.ofNullable(info.get(MODE)).ifPresent(mode -> modes.put(address, mode));
-                    if (!info.getOrDefault("pharosUnreadableSecrets", "0").equals("0")) {
+                    Optional.ofNullable(info.get(RuntimeKeys.ACCESS_MODE)).ifPresent(mode -> modes.put(address, mode));
+                    if (!info.getOrDefault(RuntimeKeys.UNREADABLE_SECRETS, "0").equals("0")) {
                         findings.add(
                                 finding(
                                         address,
-                                        "cannot decrypt the secrets of " + info.get("pharosUnreadableSecrets")
+                                        "cannot decrypt the secrets of " + info.get(RuntimeKeys.UNREADABLE_SECRETS)
                                                 + " users, who cannot sign in there",
                                         "give it the userKeyFile of its group and restart it; if the key is lost, run 'pharos user rotate' for each user"));
                     }

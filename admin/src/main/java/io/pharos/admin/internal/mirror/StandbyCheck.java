@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.storage.StorageSettings;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +113,7 @@ public record StandbyCheck(AdminClient client, Mirror mirror) {
         KeyValues stats = broker.runtime().stats();
         return new Access(
                 new AccessSettings(broker.config()),
-                stats.number("pharosUnreadableSecrets"),
+                stats.number(RuntimeKeys.UNREADABLE_SECRETS),
                 LogSummary.of(stats.values()));
     }
 }

@@ -12,6 +12,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingServer;
@@ -83,7 +84,7 @@ class ForcedElectionTest {
                 "0",
                 "commitLogMaxOffset",
                 Long.toString(logEnd),
-                LogSummary.EPOCHS,
+                RuntimeKeys.LOG_EPOCHS,
                 "1:0:7");
         return Reply.ok(new KvTable(new TreeMap<>(values)).encode());
     }

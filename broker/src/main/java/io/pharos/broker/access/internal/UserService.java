@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.AccessSetup;
 import io.pharos.server.ServerMetrics;
@@ -116,11 +117,11 @@ public final class UserService {
                         ? "report-only"
                         : access.evaluator.isAuthorizing() ? "enforced" : "authentication-only";
         return Map.of(
-                "pharosAccessMode",
+                RuntimeKeys.ACCESS_MODE,
                 mode,
                 "pharosRequiredProtection",
                 access.accounts.table().protection().name(),
-                "pharosUnreadableSecrets",
+                RuntimeKeys.UNREADABLE_SECRETS,
                 Long.toString(access.accounts.table().unreadable()));
     }
 

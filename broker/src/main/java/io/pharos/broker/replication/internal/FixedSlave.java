@@ -7,6 +7,7 @@ import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.ha.internal.HaListener;
@@ -180,7 +181,7 @@ public final class FixedSlave {
         Command runtime = context.peers().get(address, new GetBrokerRuntimeInfo(), PROBE_TIMEOUT);
         String name = "brokerName=" + config.identity().name();
         return StandardCharsets.UTF_8.decode(settings.body()).toString().lines().anyMatch(name::equals)
-                && "master".equals(KvTable.decode(runtime.body()).table().get("pharosRole"));
+                && "master".equals(KvTable.decode(runtime.body()).table().get(RuntimeKeys.ROLE));
     }
 
     private String haAddress(String address) throws IOException {

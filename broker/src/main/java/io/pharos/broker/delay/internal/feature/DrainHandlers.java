@@ -6,6 +6,7 @@ import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.route.Permission;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
@@ -31,9 +32,9 @@ final class DrainHandlers {
     /** Additional runtime statistics: the permission in force, and when a pending change takes effect. */
     Map<String, String> stats() {
         return Map.of(
-                "pharosEnforcedPermission",
+                RuntimeKeys.ENFORCED_PERMISSION,
                 Integer.toString(permission.enforced()),
-                "pharosPermissionGraceMillisLeft",
+                RuntimeKeys.PERMISSION_GRACE_MILLIS_LEFT,
                 Long.toString(permission.graceLeft().toMillis()));
     }
 

@@ -15,6 +15,7 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.ServicePermission;
 import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
 import io.pharos.server.AccessSetup;
 import io.pharos.store.MessageStore;
@@ -85,7 +86,8 @@ public final class RegistrationFeature implements Feature {
         return nameServers.status().stream()
                 .filter(server -> !server.registered() && server.failure() != null)
                 .findFirst()
-                .map(server -> Map.of("pharosRegistrationProblem", "at " + server.address() + ", " + server.failure()))
+                .map(server ->
+                        Map.of(RuntimeKeys.REGISTRATION_PROBLEM, "at " + server.address() + ", " + server.failure()))
                 .orElse(Map.of());
     }
 

@@ -24,6 +24,7 @@ import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.replication.Epoch;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.remoting.Exchange;
 import io.pharos.server.internal.Peers;
 import io.pharos.store.internal.replica.AckPolicy;
@@ -165,13 +166,13 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     public Map<String, String> details() {
         GroupState group = replica.group();
         Map<String, String> details = new HashMap<>();
-        details.put("pharosControllerAddr", String.join(";", replica.controllers()));
-        details.put("pharosLogEpochs", Epoch.format(epochs()));
+        details.put(RuntimeKeys.CONTROLLER_ADDR, String.join(";", replica.controllers()));
+        details.put(RuntimeKeys.LOG_EPOCHS, Epoch.format(epochs()));
         if (group != null) {
-            details.put("pharosMasterEpoch", Long.toString(group.masterEpoch()));
-            details.put("pharosMinInSyncReplicas", Integer.toString(group.minInSync()));
+            details.put(RuntimeKeys.MASTER_EPOCH, Long.toString(group.masterEpoch()));
+            details.put(RuntimeKeys.MIN_IN_SYNC_REPLICAS, Integer.toString(group.minInSync()));
             details.put(
-                    "pharosSyncStateSet",
+                    RuntimeKeys.SYNC_STATE_SET,
                     group.syncStateSet().stream()
                             .map(member -> Long.toString(member.id()))
                             .collect(Collectors.joining(",")));

@@ -47,6 +47,7 @@ import io.pharos.protocol.internal.replication.GetBrokerEpochs;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.internal.replication.RelayRequest;
 import io.pharos.protocol.internal.replication.ReplicaProof;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
@@ -264,8 +265,8 @@ public final class ReplicationFeature implements Feature {
     private Map<String, String> runtimeInfo() {
         Map<String, String> all = new HashMap<>(mode.details());
         ReplicationStatus status = status();
-        all.put("pharosRole", status.master() ? "master" : "slave");
-        all.put("pharosReplicaId", Long.toString(status.id()));
+        all.put(RuntimeKeys.ROLE, status.master() ? "master" : "slave");
+        all.put(RuntimeKeys.REPLICA_ID, Long.toString(status.id()));
         all.put(Build.VERSION_KEY, Build.CURRENT.version());
         all.put(Build.LEVEL_KEY, Integer.toString(Build.CURRENT.featureLevel()));
         all.put(Build.GROUP_LEVEL_KEY, Integer.toString(storage.state().level().inUse()));
@@ -273,18 +274,18 @@ public final class ReplicationFeature implements Feature {
                 ? status.problem()
                 : storage.state().problem();
         if (problem != null) {
-            all.put("pharosReplicationProblem", problem);
+            all.put(RuntimeKeys.REPLICATION_PROBLEM, problem);
         }
         ReplicaLog log = storage.store().log();
         long corrupt = log.firstCorrupt() >= 0 ? log.firstCorrupt() : log.corruptRecord();
         if (corrupt >= 0) {
-            all.put("pharosLogCorruptAt", Long.toString(corrupt));
+            all.put(RuntimeKeys.LOG_CORRUPT_AT, Long.toString(corrupt));
         }
         storage.store()
                 .refusal()
-                .ifPresent(refusal -> all.put("pharosStoreProblem", String.valueOf(refusal.getMessage())));
-        all.put("pharosCorruptMessages", Long.toString(storage.store().damagedMessages()));
-        all.put("pharosLogLacksUnexpired", Boolean.toString(log.lacksUnexpired()));
+                .ifPresent(refusal -> all.put(RuntimeKeys.STORE_PROBLEM, String.valueOf(refusal.getMessage())));
+        all.put(RuntimeKeys.CORRUPT_MESSAGES, Long.toString(storage.store().damagedMessages()));
+        all.put(RuntimeKeys.LOG_LACKS_UNEXPIRED, Boolean.toString(log.lacksUnexpired()));
         return all;
     }
 

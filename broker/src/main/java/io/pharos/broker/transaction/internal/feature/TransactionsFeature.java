@@ -41,6 +41,7 @@ import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.ResumeCheckHalfMessage;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.ResolveTransaction;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
@@ -165,7 +166,7 @@ public final class TransactionsFeature implements Feature {
         // after them, so that a drain never misses a commit that starts a timer.
         broker.state(discarded);
         broker.state(open);
-        broker.runtimeInfo(() -> Map.of("pharosOpenTransactions", Integer.toString(open.size())));
+        broker.runtimeInfo(() -> Map.of(RuntimeKeys.OPEN_TRANSACTIONS, Integer.toString(open.size())));
         broker.sendStage(new TransactionStage(
                 transactions, timers, storage.store().settings().delays(), memory));
         broker.masterService(checks);
