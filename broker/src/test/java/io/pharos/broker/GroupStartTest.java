@@ -233,7 +233,7 @@ class GroupStartTest {
     }
 
     @Test
-    void pollingGroupKeepsItsStartUntilItReceivesMessagesWithoutCommitting() throws Exception {
+    void pollingGroupKeepsItsStartUntilItKeepsReadingWithoutCommitting() throws Exception {
         subscribe(broker, LITE_PULL);
         assertThat(readFromLast(broker, LITE_PULL)).isEmpty();
         send(broker, "new0");
@@ -243,6 +243,14 @@ class GroupStartTest {
                 .as("it had nothing to commit")
                 .containsExactly("new0");
 
+        restart();
+        subscribe(broker, LITE_PULL);
+        assertThat(readFromLast(broker, LITE_PULL))
+                .as("it stopped before it could commit")
+                .containsExactly("new0");
+
+        aMinutePasses();
+        assertThat(read(broker, LITE_PULL, end(broker))).isEmpty();
         send(broker, "new1");
         restart();
         subscribe(broker, LITE_PULL);
@@ -250,6 +258,19 @@ class GroupStartTest {
         assertThat(readFromLast(broker, LITE_PULL))
                 .as("it wants the end each time")
                 .isEmpty();
+    }
+
+    @Test
+    void laterStartOnAnotherBrokerGroupDoesNotReplaceAnIdleOne() throws Exception {
+        subscribe(broker, LITE_PULL);
+        send(broker, "new0");
+        Broker other = withOldMessages(startOther());
+        awaitRouted(2);
+
+        subscribe(other, LITE_PULL);
+        ask(other, new UpdateConsumerOffset("g", "T", 1, 0));
+
+        assertThat(readFromLast(broker, LITE_PULL)).containsExactly("new0");
     }
 
     @Test

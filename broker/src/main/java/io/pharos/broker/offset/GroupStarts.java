@@ -1,5 +1,7 @@
 package io.pharos.broker.offset;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.position.internal.QueueEnds;
@@ -28,7 +30,19 @@ final class GroupStarts implements Starts {
     /** What fits into a stored line. */
     private static final Pattern NAME = Pattern.compile("\\S{1,255}");
 
+    /** Apache RocketMQ's lite pull consumer commits every 5 s, and sends its commits at most 10 s later. */
+    private static final Duration COMMIT_DELAY = Duration.ofSeconds(15);
+
+    /** A group whose delivery is forgotten keeps its start for longer. */
+    private static final int MAX_FIRST_DELIVERIES = 2_000;
+
     final StartTable table;
+
+    /** When each group with an idle start has first received messages. */
+    private final Cache<GroupTopic, Delivery> firstDeliveries = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumSize(MAX_FIRST_DELIVERIES)
+            .build();
 
     private final ExtensionPoint<StartPeers> peers = new ExtensionPoint<>(StartPeers.class);
     private final Offsets offsets;
@@ -38,6 +52,8 @@ final class GroupStarts implements Starts {
     private final QueueEnds ends;
     private final Clock clock;
     private final LogLimiter logLimiter;
+
+    private record Delivery(long connectionId, long millis) {}
 
     GroupStarts(
             Offsets offsets,
@@ -66,20 +82,41 @@ final class GroupStarts implements Starts {
 
     @Override
     public void restarted(String group, String topic) {
-        record(new GroupTopic(group, topic), State.IDLE);
+        GroupTopic key = new GroupTopic(group, topic);
+        firstDeliveries.invalidate(key);
+        record(key, State.IDLE);
     }
 
     @Override
-    public void delivered(String group, String topic) {
+    public void delivered(String group, String topic, long connectionId) {
         GroupTopic key = new GroupTopic(group, topic);
-        Start start = table.find(key);
-        if (start != null && start.state() == State.IDLE) {
-            synchronized (this) {
-                if (start.equals(table.find(key))) {
-                    put(key, start.in(State.PROVISIONAL));
-                }
-            }
+        if (idleStart(key) != null) {
+            firstDeliveries.asMap().putIfAbsent(key, new Delivery(connectionId, clock.wallMillis()));
         }
+    }
+
+    @Override
+    public void pulling(String group, String topic, long connectionId) {
+        GroupTopic key = new GroupTopic(group, topic);
+        Delivery first = firstDeliveries.getIfPresent(key);
+        if (first != null
+                && first.connectionId == connectionId
+                && clock.wallMillis() - first.millis > COMMIT_DELAY.toMillis()) {
+            lapse(key);
+        }
+    }
+
+    private synchronized void lapse(GroupTopic key) {
+        firstDeliveries.invalidate(key);
+        Start start = idleStart(key);
+        if (start != null) {
+            put(key, start.in(State.PROVISIONAL));
+        }
+    }
+
+    private @Nullable Start idleStart(GroupTopic key) {
+        Start recorded = table.find(key);
+        return recorded != null && recorded.state() == State.IDLE ? recorded : null;
     }
 
     @Override
@@ -88,8 +125,8 @@ final class GroupStarts implements Starts {
     }
 
     private @Nullable Start applicable(GroupTopic key) {
-        Start recorded = table.find(key);
-        return recorded != null && recorded.state() == State.IDLE ? recorded : find(key);
+        Start idle = idleStart(key);
+        return idle != null ? idle : find(key);
     }
 
     /** A start replaces only a weaker one. */
@@ -108,7 +145,6 @@ final class GroupStarts implements Starts {
     }
 
     private boolean put(GroupTopic key, Start start) {
-
         if (!isRecordedHere(key.topic()) || !NAME.matcher(key.group()).matches()) {
             return false;
         }
@@ -150,11 +186,13 @@ final class GroupStarts implements Starts {
     @Override
     public synchronized void offer(String group, String topic, Start start) {
         GroupTopic key = new GroupTopic(group, topic);
-        Start own = find(key);
+        Start own = applicable(key);
         // A broker group that a tool has given offsets knows less than one where the group has consumed.
         boolean isGuess = start.millis() == Start.BEFORE_ALL.millis() && hasOffsets(key);
         if (own == null || (start.millis() < own.millis() && !isGuess)) {
             put(key, start);
+        } else if (own.state() == State.IDLE) {
+            put(key, own.in(State.BINDING));
         }
     }
 

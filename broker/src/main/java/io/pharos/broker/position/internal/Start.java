@@ -12,9 +12,9 @@ public record Start(long logOffset, long millis, long localMillis, State state) 
     public enum State {
         /** The group keeps its offsets on the brokers. */
         BINDING,
-        /** The group polls, and has had nothing to commit. The start applies on this broker group. */
+        /** The group polls, and has had nothing to commit, or no time to. The start applies on this broker group. */
         IDLE,
-        /** The group has received messages, or a tool has asked for it. The start applies once the group commits. */
+        /** The group reads without committing, or a tool has asked for it. The start applies once the group commits. */
         PROVISIONAL
     }
 

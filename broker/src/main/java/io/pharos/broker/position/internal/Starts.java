@@ -17,8 +17,11 @@ public interface Starts {
     /** A member that may poll starts, which replaces a provisional start. */
     void restarted(String group, String topic);
 
-    /** The group has received messages. */
-    void delivered(String group, String topic);
+    /** Messages were sent to a consumer. It may have stopped, or stop before its application polls them. */
+    void delivered(String group, String topic, long connectionId);
+
+    /** A pull arrives. A consumer that still pulls long after a delivery, without a commit, wants the end at each start. */
+    void pulling(String group, String topic, long connectionId);
 
     /** Whether the group has a start that applies here. */
     boolean applies(String group, String topic);

@@ -69,6 +69,7 @@ final class PulledOffsets implements Progress, PullPositions {
     public void asked(String group, String topic, int queueId, long connectionId) {
         clients.checkNotRefused(connectionId);
         clients.asked(group, topic, queueId, connectionId);
+        positions.starts().pulling(group, topic, connectionId);
     }
 
     @Override
@@ -208,7 +209,7 @@ final class PulledOffsets implements Progress, PullPositions {
         if (groups.test(group)) {
             offsets.pulled(group, topic, queueId, from, next);
             if (next > from) {
-                positions.starts().delivered(group, topic);
+                positions.starts().delivered(group, topic, connectionId);
             }
             long groupOffset = find(group, topic, queueId).orElse(0);
             clients.positions().pulled(group, new QueueName(topic, queueId), connectionId, from, next, groupOffset);
