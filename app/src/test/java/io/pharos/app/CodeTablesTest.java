@@ -3,6 +3,7 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.testkit.ManualTable;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -57,7 +58,7 @@ class CodeTablesTest {
                 }
             }
         }
-        check("response-codes.md", "| Code | Name | Meaning and remedy |", rows);
+        new ManualTable("response-codes.md", "| Code | Name | Meaning and remedy |").check(rows.values());
     }
 
     @Test
@@ -74,7 +75,7 @@ class CodeTablesTest {
                 }
             }
         }
-        check("protocol-extensions.md", "| Code | Request | Purpose |", rows);
+        new ManualTable("protocol-extensions.md", "| Code | Request | Purpose |").check(rows.values());
     }
 
     /** The rest of the sentence after "NAME (code):" in the type's Javadoc, or else its first sentence. */
@@ -101,26 +102,6 @@ class CodeTablesTest {
         assertThat(rows.put(code, "| " + code + " | `" + name + "` | " + sentence + " |"))
                 .as("another use of the code of %s", name)
                 .isNull();
-    }
-
-    private static void check(String name, String header, Map<Integer, String> rows) throws IOException {
-        Path page = Path.of("../docs/reference", name);
-        List<String> lines = new ArrayList<>(Files.readAllLines(page));
-        assertThat(lines).contains(header);
-        int first = lines.indexOf(header) + 2;
-        int end = first;
-        while (end < lines.size() && lines.get(end).startsWith("|")) {
-            end++;
-        }
-        List<String> table = lines.subList(first, end);
-        if (Boolean.getBoolean("tables.write")) {
-            table.clear();
-            table.addAll(rows.values());
-            Files.write(page, lines);
-        }
-        assertThat(table)
-                .as("%s; regenerate it with ./verify --test CodeTablesTest -Dtables.write=true", name)
-                .containsExactlyElementsOf(rows.values());
     }
 
     private static String markdown(String javadoc) {

@@ -18,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -95,6 +97,13 @@ public final class Console implements AutoCloseable {
             api = cluster;
             server = Javalin.start(javalin -> configure(javalin, cluster));
         }
+    }
+
+    /** The method and path of each route, once it has started. */
+    synchronized List<String> routes() {
+        return Objects.requireNonNull(server).unsafe.internalRouter.allHttpHandlers().stream()
+                .map(route -> route.endpoint.method + " " + route.endpoint.path)
+                .toList();
     }
 
     private void configure(JavalinConfig javalin, ClusterApi cluster) {
