@@ -259,7 +259,7 @@ public final class MessageStore implements AutoCloseable {
      * Reads messages of a queue. Blocks on disk I/O for old messages.
      *
      * @param offset the queue offset of the first message
-     * @param maxMessages at least 1
+     * @param maxMessages at least 1, {@link #NO_COUNT_LIMIT} or {@link #WHOLE_BATCHES}
      * @param maxBytes the limit on the total size; the first message is returned whatever its size
      * @throws IOException if the queue's content cannot be determined
      */

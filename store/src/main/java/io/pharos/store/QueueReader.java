@@ -232,7 +232,7 @@ final class QueueReader {
             }
             if (cursor.isEmpty() && !request.mayBlock() && mayBeOnDisk(entries.physical(i))) {
                 return null;
-            } else if (request.maxMessages() == MessageStore.LOCATE_ONLY) {
+            } else if (request.mode() == ReadMode.LOCATE_ONLY) {
                 return cursor.result();
             }
             if (cursor.isEmpty() && !isInMemory(entries.physical(i))) {

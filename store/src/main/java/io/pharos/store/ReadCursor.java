@@ -36,7 +36,11 @@ final class ReadCursor {
      */
     record Request(QueueKey queue, int maxMessages, int maxBytes, TagFilter filter, boolean mayBlock) {
         boolean isCounted() {
-            return maxMessages != MessageStore.NO_COUNT_LIMIT && maxMessages != MessageStore.WHOLE_BATCHES;
+            return mode() == ReadMode.COUNTED || mode() == ReadMode.LOCATE_ONLY;
+        }
+
+        ReadMode mode() {
+            return ReadMode.of(maxMessages);
         }
     }
 
@@ -128,7 +132,7 @@ final class ReadCursor {
     boolean offerBatch(MessageRecord record, @Nullable Segment segment, boolean isTagMatched, long end) {
         int count = (int) (end - record.queueOffset());
         int unpackedBytes = InnerBatch.unpackedBytes(record);
-        if (request.maxMessages == MessageStore.WHOLE_BATCHES
+        if (request.mode() == ReadMode.WHOLE_BATCHES
                 && isTagMatched
                 && byRecord == null
                 && next <= record.queueOffset()

@@ -7,6 +7,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The place of one message of a lite topic in the parent's queues. Entries are numbered in the order of the commit log.
  *
+ * <pre>
+ * 0        8          16     24           32        36            44            52       56
+ * | offset | previous | jump | jumpOffset | queueId | queueOffset | storeMillis | CRC32C |
+ * </pre>
+ *
+ * <p>The fields are big-endian, and the checksum covers the 52 bytes before it.
+ *
  * @param offset of the message in its lite topic
  * @param previous the entry of the lite topic's message before it; negative for none
  * @param jump the entry of an earlier message, by which a search skips those between; negative for none

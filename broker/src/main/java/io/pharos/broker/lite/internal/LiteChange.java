@@ -11,6 +11,25 @@ import java.util.stream.Stream;
 /**
  * A change of the lite state, as it is stored in the log. Each states its conditions, so that a lost or concurrent change
  * cannot give a name two holders.
+ *
+ * <pre>
+ * kind           fields
+ * 1 Deliver      KEY generation from to [offsets] [gone] HOLD
+ * 2 Ack          KEY offset popTime
+ * 3 Extend       KEY offset popTime visibleAt suspend expected
+ * 4 Drop         KEY offset popTime
+ * 5 Seek         KEY generation offset
+ * 6 Subscribe    CLIENT count "name"... claim quota
+ * 7 Unsubscribe  CLIENT count "name"... reset
+ * 8 Expire       "topic" "name" end
+ * 9 Forget       "group" "topic"
+ *
+ * KEY            "group" "topic" "name"
+ * CLIENT         "group" "topic" "id"
+ * HOLD           popTime (visibleAt - popTime) attempt
+ * </pre>
+ *
+ * <p>A "text" is written by {@link Encoder#text}, a [list] by {@link Encoder#numbers}, and the rest by {@link Encoder#number}.
  */
 sealed interface LiteChange {
     void write(Encoder out);

@@ -27,6 +27,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves the polls of one group in one topic, one at a time, and holds those that must wait. Whichever thread finds the
  * poller idle runs it, and passes it on when a poll needs the disk or a filter. Thread-safe.
+ *
+ * <pre>
+ * state    event                                           next state
+ * Idle     a poll arrives, or a wake-up while polls wait   Running
+ * Idle     a sweep finds no unfinished poll                Retired; the next poll gets a new poller
+ * Running  a wake-up                                       Running; it tries the waiting polls before it ends
+ * Running  a poll needs another lane, or 16 were served    Running, on that lane's thread
+ * Running  the queues must be aligned with the offsets     Running, without a thread until that is stored
+ * Running  no poll is fresh or woken                       Idle
+ * Running  a lane refuses the work                         Idle; all its polls fail
+ * any      release                                         the same; polls end instead of waiting
+ * </pre>
  */
 final class Poller implements LongPoll {
     private static final int POLLS_PER_TURN = 16;

@@ -8,6 +8,22 @@ import java.util.List;
 /**
  * A change of the pop state, as stored in the log. Most changes are conditional: one that a concurrent or lost change has
  * outdated is rejected on every replica alike.
+ *
+ * <pre>
+ * kind         fields
+ * 1 SEEK       QUEUE offset
+ * 2 DELIVER    QUEUE from to [offsets] TERMS
+ * 3 REDELIVER  QUEUE [offsets] nowMillis repeated TERMS
+ * 4 ACK        QUEUE [offsets] popTime
+ * 5 EXTEND     QUEUE offset popTime visibleAt suspend
+ * 6 FORGET     "group" "topic"
+ *
+ * QUEUE        "group" "topic" queueId
+ * TERMS        popTime (visibleAt - popTime) attemptHash
+ * </pre>
+ *
+ * <p>Numbers and flags are zigzag varints. A "text" is its length and its UTF-8 bytes. A [list] is its size and the difference
+ * of each element from the one before.
  */
 sealed interface PopChange {
     int SEEK = 1;

@@ -18,6 +18,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The root of a pack.
  *
+ * <pre>
+ * root            version(1)
+ *                 [BLOCK]                  data blocks
+ *                 [QUEUE BLOCK]            directory pages, each with its first queue
+ *                 [firstPosition(4) BLOCK] pages of positions
+ *                 [firstHash(4) BLOCK]     pages of keys
+ * directory page  [QUEUE [RUN]]
+ *
+ * BLOCK           position(8) length(4) CRC32C(4)
+ * QUEUE           topicLength(2) topic queueId(4)
+ * RUN             firstOffset(8) count(8) lastMillis(8) block(4) bytes(4)
+ * </pre>
+ *
+ * <p>Sizes are in bytes, and numbers are big-endian. A [list] starts with its size, in 4 bytes.
+ *
  * @param blocks the data blocks, by number
  * @param directory pages that list the {@link Run}s of the queues, in {@link #ORDER}. A queue is on one page
  * @param positions finds a record by its position in the window
