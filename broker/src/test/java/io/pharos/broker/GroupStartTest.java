@@ -261,6 +261,15 @@ class GroupStartTest {
     }
 
     @Test
+    void idleConsumerThatIsAssignedItsQueuesKeepsItsStart() throws Exception {
+        ask(broker, new CreateGroup(GroupConfig.of("g")));
+        assertThat(readFromLast(broker, LITE_PULL)).isEmpty();
+        send(broker, "new0");
+
+        assertThat(readFromLast(broker, LITE_PULL)).containsExactly("new0");
+    }
+
+    @Test
     void laterStartOnAnotherBrokerGroupDoesNotReplaceAnIdleOne() throws Exception {
         subscribe(broker, LITE_PULL);
         send(broker, "new0");

@@ -162,17 +162,19 @@ final class FixedPrograms {
                         new Send(3),
                         SETTLE,
                         RESTART_BROKER)));
-        programs.add(Program.of(
-                JAVA_5_5_0,
-                LITE_PULL,
-                LAST,
-                new Send(2),
-                new Send(2),
-                EXPIRE,
-                new Start(0),
-                new Stop(0),
-                new Send(1),
-                RESTART_BROKER));
+        for (Way way : List.of(LITE_PULL, Way.LITE_ASSIGNED)) {
+            programs.add(Program.of(
+                    JAVA_5_5_0,
+                    way,
+                    LAST,
+                    new Send(2),
+                    new Send(2),
+                    EXPIRE,
+                    new Start(0),
+                    new Stop(0),
+                    new Send(1),
+                    RESTART_BROKER));
+        }
         programs.addAll(everyWayThrough(RESTART_BROKER, JAVA_4_9_7));
         return new Batch(Topology.TWO_GROUPS_BEHIND_BALANCER, programs);
     }

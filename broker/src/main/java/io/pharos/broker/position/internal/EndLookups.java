@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Recognizes one of Apache RocketMQ's consumers that starts at the end of a queue because it has found no offset. It looks up
@@ -51,15 +52,16 @@ public final class EndLookups {
 
     /** Whether a pull is the caller's first in its queue, and at the end that it has looked up. */
     public boolean startsAtEnd(Caller caller, long offset) {
-        if (!isLibrary(caller)) {
-            return false;
-        }
-        Long reader = readers.getIfPresent(key(caller, caller.group()));
-        if (reader != null && reader == READING) {
+        if (!isFirstPull(caller)) {
             return false;
         }
         Long end = ends.getIfPresent(key(caller, ""));
         return end != null && end == offset;
+    }
+
+    /** Whether the caller is one of these consumers, and none of its pulls in the queue was served yet. */
+    public boolean isFirstPull(Caller caller) {
+        return isLibrary(caller) && !Objects.equals(readers.getIfPresent(key(caller, caller.group())), READING);
     }
 
     /** The start that was noted when the caller found no offset; otherwise {@link Position#NO_OFFSET}. */
@@ -69,12 +71,8 @@ public final class EndLookups {
     }
 
     public void served(Caller caller) {
-        if (isLibrary(caller)) {
-            long key = key(caller, caller.group());
-            Long reader = readers.getIfPresent(key);
-            if (reader == null || reader != READING) {
-                readers.put(key, READING);
-            }
+        if (isFirstPull(caller)) {
+            readers.put(key(caller, caller.group()), READING);
         }
     }
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Connects pulls to the offset table. No state is kept for a group that does not exist, because a consumer can invent
  * any number of names. Thread-safe.
  */
-final class PulledOffsets implements Progress, PullPositions {
+public final class PulledOffsets implements Progress, PullPositions {
     private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
 
     /** The ordinal of Apache RocketMQ 5.2.0, from which on {@code LocalFileOffsetStore} stores a redirect. */
@@ -49,7 +49,7 @@ final class PulledOffsets implements Progress, PullPositions {
      * @param logLimiter limits the log lines about rejected commits that came with pulls
      * @param groups whether a group exists
      */
-    PulledOffsets(
+    public PulledOffsets(
             Offsets offsets, Clients clients, StuckQueues stuck, LogLimiter logLimiter, Predicate<String> groups) {
         this.offsets = offsets;
         positions = offsets.positions();
@@ -110,6 +110,12 @@ final class PulledOffsets implements Progress, PullPositions {
     public @Nullable Redirect decide(PullMessage pull, Caller caller) {
         QueueName queue = new QueueName(caller.topic(), caller.queueId());
         long connectionId = caller.connection().id();
+        // A consumer that is assigned its queues may pull before any heartbeat names its topic.
+        if (caller.kind() == Caller.Kind.LITE_PULL
+                && positions.endLookups().isFirstPull(caller)
+                && groups.test(caller.group())) {
+            positions.starts().restarted(caller.group(), caller.topic());
+        }
         if (pull.has(PullMessage.COMMIT)) {
             long offset = pull.commitOffset();
             boolean isContinuation = clients.positions().committed(caller.group(), queue, connectionId, offset);
