@@ -8,9 +8,12 @@ import io.pharos.broker.delay.WaitingRoom;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.FakeQueues;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.pull.Progress;
+import io.pharos.broker.pull.PullSettings;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
@@ -69,6 +72,27 @@ class FileOnlyTablesTest {
         Offsets reopened = Offsets.open(file, FileOps.system(), queues, clock, 100);
         assertThat(reopened.of("G", "T")).isEqualTo(Map.of(0, 30L));
         assertThat(reopened.of("H", "T")).isEmpty();
+    }
+
+    @Test
+    void pullsCommitAndFollowAResetWithAProgramsOwnProgress() throws IOException {
+        try (MessagingFixture broker =
+                new MessagingFixture(directory, new PullSettings(true, 1_000, true, 100), false, Progress.class)) {
+            broker.ask(MessagingFixture.message("T", "", "body"));
+
+            broker.ask(committingPullAt(1));
+            assertThat(broker.offsets.find("g", "T", 0)).hasValue(1);
+
+            broker.offsets.reset("g", "T", 0, 0);
+            assertThat(broker.ask(committingPullAt(1)).remark()).isEqualTo("OFFSET_RESET");
+            assertThat(broker.ask(committingPullAt(0)).remark()).isEqualTo("FOUND");
+            assertThat(broker.offsets.findReset("g", "T", 0)).isEmpty();
+        }
+    }
+
+    private static PullMessage committingPullAt(long offset) {
+        int flags = PullMessage.SUBSCRIPTION | PullMessage.COMMIT;
+        return new PullMessage(false, "g", "T", 0, offset, 32, flags, offset, 0, null, 0, "TAG", null);
     }
 
     @Test

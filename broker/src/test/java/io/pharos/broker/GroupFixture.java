@@ -85,7 +85,7 @@ public final class GroupFixture implements AutoCloseable {
     }
 
     /** Ignores all events. */
-    private static final class NoOpEvents implements ClientEvents {
+    static final class NoOpEvents implements ClientEvents {
         @Override
         public void tell(Member member, String group) {}
 

@@ -1,8 +1,16 @@
 package io.pharos.broker;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.client.ClientSettings;
+import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.FakeConnection;
+import io.pharos.broker.client.QueueLocks;
+import io.pharos.broker.client.StuckQueues;
+import io.pharos.broker.consumer.internal.feature.PulledOffsets;
 import io.pharos.broker.delay.WaitingRoom;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.internal.feature.StoreQueues;
+import io.pharos.broker.position.internal.PullPositions;
 import io.pharos.broker.pull.Progress;
 import io.pharos.broker.pull.PullGroups;
 import io.pharos.broker.pull.PullHandlers;
@@ -43,6 +51,8 @@ import io.pharos.store.TagFilter;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +64,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -62,11 +71,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and pulls through a dispatcher, with a real store and topic table. The test defines the groups and moves the
+ * Sends and pulls through a dispatcher, with a real store, topic table and offset table. The test defines the groups and moves the
  * time.
  */
-public final class MessagingFixture
-        implements AutoCloseable, PullGroups, RetryGroups, Progress, SendObserver, PullObserver {
+public final class MessagingFixture implements AutoCloseable, PullGroups, RetryGroups, SendObserver, PullObserver {
     /** The broker as message ids say it. */
     public static final Host HOST = Host.parse("10.0.0.1:10911");
 
@@ -80,6 +88,7 @@ public final class MessagingFixture
     public final ManualScheduler scheduler = new ManualScheduler(clock);
     public final MessageStore store;
     public final Topics topics;
+    public final Offsets offsets;
     public final Pulling pulling;
     public final Connection client = new FakeConnection(1, clock);
 
@@ -103,14 +112,6 @@ public final class MessagingFixture
     /** Clients that wait for replies, by their id. */
     public final Map<String, Connection> requesters = new HashMap<>();
 
-    /** What was committed, and resets that wait, by topic and queue. */
-    public final Map<String, Long> committed = new HashMap<>();
-
-    public final Map<String, Long> resets = new ConcurrentHashMap<>();
-
-    /** The offsets requested by consumers that can seek. */
-    public final List<Long> sought = new ArrayList<>();
-
     /** The events that the observer received. */
     public final List<String> heard = new ArrayList<>();
 
@@ -122,7 +123,9 @@ public final class MessagingFixture
 
     private @Nullable RuntimeException failure;
 
+    private final Clients clients;
     private final MasterLog log;
+    private final MasterLog offsetLog;
     private final Dispatcher dispatcher;
 
     public MessagingFixture(Path folder) throws IOException {
@@ -130,6 +133,11 @@ public final class MessagingFixture
     }
 
     public MessagingFixture(Path folder, PullSettings settings, boolean syncFlush) throws IOException {
+        this(folder, settings, syncFlush, Progress.class, PullPositions.class);
+    }
+
+    /** Pulls see the offsets only through the given interfaces. */
+    MessagingFixture(Path folder, PullSettings settings, boolean syncFlush, Class<?>... views) throws IOException {
         // On the default file system, so that a simulated disk fault affects only messages.
         log = new MasterLog(Path.of(folder.toString(), "tables"), clock);
         topics = log.start(() -> log.openTopics(
@@ -160,10 +168,22 @@ public final class MessagingFixture
                 retrying,
                 sends,
                 new Sending.Surroundings(clock, () -> maxMessageBytes, this, newTopics));
+        Path offsetDirectory = Path.of(folder.toString(), "offsets");
+        offsetLog = new MasterLog(offsetDirectory, clock);
+        offsets = offsetLog.start(() -> offsetLog.openOffsets(
+                offsetDirectory.resolve("offsets.json"), FileOps.system(), new StoreQueues(store, topics), 1_000));
+        clients = new Clients(
+                ClientSettings.DEFAULT,
+                clock,
+                scheduler,
+                Runnable::run,
+                new GroupFixture.NoOpEvents(),
+                new QueueLocks(clock, topics::find, false),
+                group -> true);
         pulling = new Pulling(
                 store,
                 new PullRules("b", () -> (permission & 4) != 0, topics::find, this, settings),
-                this,
+                progress(views),
                 settings,
                 clock,
                 this,
@@ -179,6 +199,32 @@ public final class MessagingFixture
         new ReplyHandlers(sending, requesters::get, clock).enter(table, counted);
         new PullHandlers(pulling).enter(table);
         dispatcher = new Dispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
+    }
+
+    /** A broker's own adapter, with its refusals added to {@link #heard}. */
+    private Progress progress(Class<?>... views) {
+        StuckQueues stuck = new StuckQueues(
+                clients,
+                1_000,
+                Duration.ZERO,
+                new StuckQueues.Rules(topics::writeQueues, (group, topic) -> null),
+                clock);
+        Progress real = new PulledOffsets(
+                offsets,
+                clients,
+                stuck,
+                new LogLimiter(clock, "commits", Duration.ofSeconds(10), 20),
+                group -> groupExists());
+        return (Progress) Proxy.newProxyInstance(getClass().getClassLoader(), views, (proxy, method, arguments) -> {
+            if (method.getName().equals("refused")) {
+                heard.add("refused %s %s %s %s".formatted(arguments[0], arguments[1], arguments[2], arguments[4]));
+            }
+            try {
+                return method.invoke(real, arguments);
+            } catch (InvocationTargetException thrown) {
+                throw thrown.getCause();
+            }
+        });
     }
 
     /** Sends a request over the default connection and expects an immediate response. */
@@ -254,6 +300,7 @@ public final class MessagingFixture
 
     @Override
     public void close() {
+        offsetLog.close();
         store.close();
         log.close();
     }
@@ -275,69 +322,22 @@ public final class MessagingFixture
 
     /** A member on a connection wants some tags of every topic. */
     public void subscribe(long connectionId, String expression) {
+        clients.positions().track("g", connectionId);
         subscriptions.put(connectionId, new Subscribed(true, false, true, 1, TagSelection.parse(expression)));
     }
 
-    @Override
-    public void asked(String group, String topic, int queueId, long connectionId) {
-        // Restored members are tested with the client registry.
-    }
-
-    @Override
-    public void refused(String group, String topic, int queueId, long connectionId, String remark) {
-        heard.add("refused " + group + " " + topic + " " + queueId + " " + remark);
-    }
-
-    /** Fails the next offset lookup. */
+    /** Fails the next lookup of a group. */
     public void failNext(RuntimeException why) {
         failure = why;
     }
 
-    @Override
-    public OptionalLong find(String group, String topic, int queueId) {
+    private boolean groupExists() {
         RuntimeException due = failure;
         if (due != null) {
             failure = null;
             throw due;
         }
-        Long offset = committed.get(topic + queueId);
-        return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
-    }
-
-    @Override
-    public void resume(String group, String topic, int queueId, long offset) {
-        // Lost messages are tested with the offset table.
-    }
-
-    @Override
-    public OptionalLong findReset(String group, String topic, int queueId) {
-        Long reset = resets.get(topic + queueId);
-        return reset == null ? OptionalLong.empty() : OptionalLong.of(reset);
-    }
-
-    @Override
-    public boolean isStale(String group, String topic, int queueId, long offset, long connectionId) {
         return true;
-    }
-
-    @Override
-    public void endReset(String group, String topic, int queueId) {
-        resets.remove(topic + queueId);
-    }
-
-    @Override
-    public void seek(String group, String topic, int queueId, long offset) {
-        sought.add(offset);
-    }
-
-    @Override
-    public void commit(String group, String topic, int queueId, long offset) {
-        committed.put(topic + queueId, offset);
-    }
-
-    @Override
-    public void pulled(String group, String topic, int queueId, long from, long next, long connectionId) {
-        // Pull positions are tested with the offset table.
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Delay progress as the commit log determines it. A delivered message names its level and queue offset, so delivery and
  * progress are one record. Skipped messages get a state record: level (4 bytes), next offset (8).
  */
-final class DelayState implements StateComponent {
+final class DelayState implements StateComponent, DelayLog {
     private static final int OFFSET_BITS = 44;
 
     private final List<DelayLevel> levels;
@@ -41,7 +41,8 @@ final class DelayState implements StateComponent {
         return offsets;
     }
 
-    void deliver(DelayLevel level, long queueOffset, Message message) {
+    @Override
+    public void deliver(DelayLevel level, long queueOffset, Message message) {
         long mark = Origin.DELAY.mark((long) level.number << OFFSET_BITS | queueOffset);
         var unused = writer.append(
                 new Message(
@@ -58,7 +59,8 @@ final class DelayState implements StateComponent {
                 false);
     }
 
-    CompletableFuture<?> skipTo(DelayLevel level, long offset) {
+    @Override
+    public CompletableFuture<?> skipTo(DelayLevel level, long offset) {
         return writer.commit(
                 this, new Encoder().int32(level.number).int64(offset).toBytes());
     }

@@ -26,12 +26,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +56,7 @@ public final class DelayedMessages implements ArrivalListener {
     private final List<DelayLevel> queues = new ArrayList<>();
     private volatile List<WorkLoop.Handle> handles = List.of();
 
-    /** Null without a state log. */
-    private final @Nullable DelayState state;
+    private final DelayLog log;
 
     /** The offsets of all levels when the log ended at {@link #seenEnd}. */
     private Map<Integer, Long> seen = Map.of();
@@ -72,7 +70,7 @@ public final class DelayedMessages implements ArrivalListener {
             ToIntFunction<String> writeQueues,
             Clock clock,
             Scheduler scheduler,
-            @Nullable StateLog log) {
+            Function<List<DelayLevel>, DelayLog> logs) {
         this.store = store;
         this.progress = progress;
         this.writeQueues = writeQueues;
@@ -84,7 +82,7 @@ public final class DelayedMessages implements ArrivalListener {
         for (int level = 1; level <= count; level++) {
             queues.add(new DelayLevel(store, level, levels.delay(Math.min(level, levels.count())), progress.of(level)));
         }
-        state = log == null ? null : new DelayState(queues, progress, log);
+        log = logs.apply(queues);
     }
 
     /**
@@ -112,7 +110,13 @@ public final class DelayedMessages implements ArrivalListener {
             Scheduler scheduler)
             throws IOException {
         DelayedMessages delayed = new DelayedMessages(
-                store, levels, DelayProgress.open(file, FileOps.system(), clock), writeQueues, clock, scheduler, null);
+                store,
+                levels,
+                DelayProgress.open(file, FileOps.system(), clock),
+                writeQueues,
+                clock,
+                scheduler,
+                queues -> new FileOnlyDelayLog(store));
         // A slave's progress may be ahead of the log that it is still fetching.
         if (store.fenced().isEmpty()) {
             delayed.settle();
@@ -133,14 +137,15 @@ public final class DelayedMessages implements ArrivalListener {
             Scheduler scheduler,
             Replication replication)
             throws IOException {
+        DelayProgress progress = DelayProgress.open(file, FileOps.system(), clock);
         DelayedMessages delayed = new DelayedMessages(
                 store,
                 levels,
-                DelayProgress.open(file, FileOps.system(), clock),
+                progress,
                 writeQueues,
                 clock,
                 scheduler,
-                replication.log);
+                queues -> new DelayState(queues, progress, replication.log));
         store.expiry().keepWaiting(delayed::undelivered);
         delayed.runOn(replication.loop);
         return delayed;
@@ -163,7 +168,7 @@ public final class DelayedMessages implements ArrivalListener {
 
     /** The progress as replicated state. Needs {@link #load}. Not part of the public API. */
     public StateComponent component() {
-        return Objects.requireNonNull(state, "state");
+        return (DelayState) log;
     }
 
     /** The offset of each level's first undelivered message. */
@@ -200,7 +205,7 @@ public final class DelayedMessages implements ArrivalListener {
 
     /** Replaces the progress with that of an Apache RocketMQ master. Needs {@link #load}. */
     public void adopt(DelayOffsets offsets) throws IOException {
-        Objects.requireNonNull(state, "state").adopt(offsets);
+        ((DelayState) log).adopt(offsets);
     }
 
     /** Stores the progress that was recorded at a log offset, once the log is flushed up to there. */
@@ -254,7 +259,7 @@ public final class DelayedMessages implements ArrivalListener {
                         () -> checked(level, offset), task -> scheduler.schedule(Duration.ZERO, task))
                 .thenCompose(queue -> {
                     long before = queue.offset();
-                    return skip(queue, offset).thenApply(done -> before);
+                    return log.skipTo(queue, offset).thenApply(done -> before);
                 });
     }
 
@@ -270,15 +275,6 @@ public final class DelayedMessages implements ArrivalListener {
             throw new UncheckedIOException(unreadable);
         }
         return queues.get(number - 1);
-    }
-
-    private CompletableFuture<?> skip(DelayLevel level, long offset) {
-        DelayState logged = state;
-        if (logged != null) {
-            return logged.skipTo(level, offset);
-        }
-        level.advanceTo(offset);
-        return CompletableFuture.completedFuture(null);
     }
 
     /** The number of pending delayed messages. */
@@ -337,14 +333,8 @@ public final class DelayedMessages implements ArrivalListener {
         }
 
         private boolean append(DelayLevel level, MessageRecord record, Message message) {
-            DelayState logged = state;
             try {
-                if (logged != null) {
-                    logged.deliver(level, record.queueOffset(), message);
-                } else {
-                    var unused = store.append(message, false);
-                    level.advanceTo(record.queueOffset() + 1);
-                }
+                log.deliver(level, record.queueOffset(), message);
                 return true;
             } catch (StoreRefused refused) {
                 if (refused.reason() != StoreRefused.Reason.ILLEGAL) {
@@ -360,7 +350,7 @@ public final class DelayedMessages implements ArrivalListener {
 
         @Override
         public void skipTo(DelayLevel level, long offset) {
-            var unused = skip(level, offset);
+            var unused = log.skipTo(level, offset);
         }
     }
 }

@@ -32,6 +32,12 @@ final class GroupState implements StateComponent {
 
     /** A change. An empty entry of {@code forbidden} lifts all restrictions of its group. */
     record Delta(Map<String, GroupConfig> groups, Map<String, Map<String, Integer>> forbidden, List<String> deleted) {
+        static Delta decode(ByteBuffer record) {
+            TableChange change = TableChange.read(new Decoder(record), "group", 0);
+            GroupTable changed = GroupTable.decode(change.document());
+            return new Delta(changed.groups(), changed.forbidden(), change.names());
+        }
+
         byte[] encode() {
             return TableChange.encode(0, deleted, new GroupTable(DataVersion.NONE, groups, forbidden).encode());
         }
@@ -122,6 +128,14 @@ final class GroupState implements StateComponent {
         }
     }
 
+    /** The same for a record, if the table has no log. */
+    void writeThrough(byte[] record) throws IOException {
+        Delta delta = Delta.decode(ByteBuffer.wrap(record));
+        if (delta.deleted.stream().allMatch(name -> byName.containsKey(name) || current.forbidden.containsKey(name))) {
+            writeThrough(delta);
+        }
+    }
+
     private void persist() throws IOException {
         synchronized (fileLock) {
             Version now = current;
@@ -156,9 +170,7 @@ final class GroupState implements StateComponent {
 
     @Override
     public void apply(ByteBuffer record, long offset) {
-        TableChange change = TableChange.read(new Decoder(record), "group", 0);
-        GroupTable changed = GroupTable.decode(change.document());
-        change(new Delta(changed.groups(), changed.forbidden(), change.names()));
+        change(Delta.decode(record));
     }
 
     @Override

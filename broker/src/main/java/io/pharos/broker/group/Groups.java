@@ -2,9 +2,9 @@ package io.pharos.broker.group;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
-import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.state.internal.TableLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.Topics;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +52,14 @@ public final class Groups {
     private volatile boolean autoCreate;
     private final Object writeLock = new Object();
     private final GroupState state;
-    private final @Nullable ChangeLog changeLog;
+    private final TableLog log;
 
-    private Groups(TableFile file, boolean autoCreate, Clock clock, TableQuota quota, @Nullable StateLog log) {
+    private Groups(
+            TableFile file, boolean autoCreate, Clock clock, TableQuota quota, Function<GroupState, TableLog> logs) {
         this.quota = quota;
         this.autoCreate = autoCreate;
         state = new GroupState(file, clock);
-        changeLog = log == null ? null : log.changesOf(state);
+        log = logs.apply(state);
         quota.countBy(state::weight);
     }
 
@@ -75,20 +77,30 @@ public final class Groups {
      * @throws IOException if files exist but none is readable, so that groups are never lost silently
      */
     public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock) throws IOException {
-        return open(path, autoCreate, files, clock, TableQuota.UNLIMITED, null);
+        return load(path, autoCreate, files, clock, TableQuota.UNLIMITED, state -> state::writeThrough);
     }
 
     /**
      * Loads the table with a limit on its growth. Not part of the public API.
      *
-     * @param log stores the changes; null to write the file at each change
+     * @param log stores the changes
      */
-    public static Groups open(
-            Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota, @Nullable StateLog log)
+    public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota, StateLog log)
+            throws IOException {
+        return load(path, autoCreate, files, clock, quota, log::changesOf);
+    }
+
+    private static Groups load(
+            Path path,
+            boolean autoCreate,
+            FileOps files,
+            Clock clock,
+            TableQuota quota,
+            Function<GroupState, TableLog> logs)
             throws IOException {
         TableFile file = new TableFile(path, GroupTable::decode, files);
         Optional<byte[]> content = file.load("to start without groups");
-        Groups groups = new Groups(file, autoCreate, clock, quota, log);
+        Groups groups = new Groups(file, autoCreate, clock, quota, logs);
         if (content.isPresent()) {
             groups.state.load(GroupTable.decode(ByteBuffer.wrap(content.get())));
         }
@@ -144,12 +156,11 @@ public final class Groups {
                     changed.put(name, GroupConfig.of(name));
                 }
             }
-            ChangeLog log = changeLog;
             String subject = changed.size() + " groups";
             GroupState.Delta delta = new GroupState.Delta(changed, Map.of(), List.of());
             if (changed.isEmpty()) {
                 return;
-            } else if (log == null || log.isWritable()) {
+            } else if (log.isWritable()) {
                 store(subject, delta);
             } else {
                 // Consumers send heartbeats to slaves too, and may reach one before the master.
@@ -246,7 +257,7 @@ public final class Groups {
                 }
             }
             if (changes.isEmpty()) {
-                requireSettled();
+                log.requireSettled();
             } else {
                 approval.accept(changes);
                 store(
@@ -255,13 +266,6 @@ public final class Groups {
             }
         }
         return changes;
-    }
-
-    private void requireSettled() {
-        ChangeLog log = changeLog;
-        if (log != null) {
-            log.requireSettled();
-        }
     }
 
     private static void check(GroupConfig group) {
@@ -290,11 +294,7 @@ public final class Groups {
         synchronized (writeLock) {
             GroupConfig before = find(group);
             // A slave may have created the group for a heartbeat.
-            if (before != null || changeLog != null || table().forbidden().containsKey(group)) {
-                store(
-                        "group [" + Quoted.bounded(group) + "]",
-                        new GroupState.Delta(Map.of(), Map.of(), List.of(group)));
-            }
+            store("group [" + Quoted.bounded(group) + "]", new GroupState.Delta(Map.of(), Map.of(), List.of(group)));
             return before;
         }
     }
@@ -308,7 +308,7 @@ public final class Groups {
     public boolean setReadable(String group, String topic, boolean readable) {
         synchronized (writeLock) {
             if (mayRead(group, topic) == readable) {
-                requireSettled();
+                log.requireSettled();
                 return false;
             }
             Map<String, Integer> topics = new TreeMap<>(table().forbidden().getOrDefault(group, Map.of()));
@@ -361,8 +361,7 @@ public final class Groups {
     }
 
     private void store(String subject, GroupState.Delta delta) {
-        ChangeLog log = changeLog;
-        store(subject, delta, log == null ? () -> state.writeThrough(delta) : () -> log.commit(delta.encode()));
+        store(subject, delta, () -> log.commit(delta.encode()));
     }
 
     private void store(String subject, GroupState.Delta delta, TableFile.Writing writing) {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The lines of the {@link HistoryFormat} and the {@link StartTable} are the names in a record of commits, the document in the snapshot, and a file of the
  * export. A master uses a break at once, and logs it as soon as its log accepts records.
  */
-final class OffsetState implements ReplicatedOffsets {
+final class OffsetState implements ReplicatedOffsets, OffsetLog {
     static final int DELETE_TOPIC = 2;
     static final int DELETE_GROUP = 3;
     private static final int COMMITS = 0;
@@ -195,14 +195,16 @@ final class OffsetState implements ReplicatedOffsets {
     }
 
     /** A slave's records of its clients stay with it. */
-    void logHistory(String line) {
+    @Override
+    public void logHistory(String line) {
         if (master && unloggedHistory.size() < MAX_UNLOGGED_LINES) {
             unloggedHistory.add(line);
             isHistoryDue = true;
         }
     }
 
-    boolean hasUnloggedHistory() {
+    @Override
+    public boolean hasUnloggedHistory() {
         return isHistoryDue || isMarkDue;
     }
 
@@ -221,8 +223,8 @@ final class OffsetState implements ReplicatedOffsets {
         }
     }
 
-    /** Appends the current state of entries without waiting; false if the log refused them. */
-    boolean offer(List<GroupTopic> keys) {
+    @Override
+    public boolean offer(List<GroupTopic> keys) {
         forgetConfirmed();
         keys.forEach(key -> unconfirmed.put(key, Long.MAX_VALUE));
         boolean appended = ((keys.isEmpty() && !isHistoryDue) || appendHistory()) && append(keys);
@@ -279,12 +281,13 @@ final class OffsetState implements ReplicatedOffsets {
         return true;
     }
 
-    /** Logs replaced entries. {@code change} makes the same change in this master's table. */
-    void commit(ConsumerOffsets entries, Runnable change) throws IOException {
+    @Override
+    public void commit(ConsumerOffsets entries, Runnable change) throws IOException {
         commit(TableChange.encode(REPLACEMENT, List.of(), entries.encode()), change);
     }
 
-    void commitDeletion(int kind, String name, Runnable change) {
+    @Override
+    public void commitDeletion(int kind, String name, Runnable change) {
         try {
             commit(TableChange.encode(kind, List.of(name), new byte[0]), change);
         } catch (IOException failure) {
@@ -303,8 +306,8 @@ final class OffsetState implements ReplicatedOffsets {
         });
     }
 
-    /** Records a changed entry if the broker is a slave; false on a master. */
-    boolean committedOnSlave(GroupTopic key) {
+    @Override
+    public boolean committedOnSlave(GroupTopic key) {
         if (master) {
             return false;
         }

@@ -24,14 +24,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,18 +63,18 @@ public final class Offsets {
     /** The entries that the journal lacks. A key is added after the change, and removed before the entry is collected. */
     private final Set<GroupTopic> unlogged = ConcurrentHashMap.newKeySet();
 
-    /** Null without a state log. */
-    private final @Nullable OffsetState state;
+    private final OffsetLog log;
 
     private final ExtensionPoint<PopProgress> pop = new ExtensionPoint<>(PopProgress.class);
 
-    private Offsets(OffsetFile file, QueueBounds bounds, OffsetQuota quota, Clock clock, @Nullable StateLog log) {
+    private Offsets(
+            OffsetFile file, QueueBounds bounds, OffsetQuota quota, Clock clock, Function<Offsets, OffsetLog> logs) {
         this.file = file;
         this.bounds = bounds;
         this.quota = quota;
         table = new ProgressTable(quota);
         positions = new GroupPositions(this, table, quota, bounds, clock);
-        state = log == null ? null : new OffsetState(this, table, positions, log);
+        log = logs.apply(this);
     }
 
     /**
@@ -90,10 +89,19 @@ public final class Offsets {
      */
     public static Offsets open(Path file, FileOps files, QueueBounds bounds, Clock clock, long maxOffsets)
             throws IOException {
-        return open(file, files, bounds, clock, maxOffsets, MemoryAccount.unlimited(), null);
+        Offsets offsets = new Offsets(
+                new OffsetFile(file, files, clock),
+                bounds,
+                new OffsetQuota(maxOffsets, MemoryAccount.unlimited()),
+                clock,
+                self -> new FileOnlyOffsetLog(self, self.table, self.file));
+        offsets.load();
+        offsets.positions.addBreak(Break.Cause.LOSS, 0);
+        offsets.positions.rewindLost(0).forEach(offsets::changed);
+        return offsets;
     }
 
-    /** Loads a table that stores its changes in a state log, if there is one. Not part of the public API. */
+    /** Loads a table that stores its changes in a state log. Not part of the public API. */
     public static Offsets open(
             Path file,
             FileOps files,
@@ -101,32 +109,35 @@ public final class Offsets {
             Clock clock,
             long maxOffsets,
             MemoryAccount memory,
-            @Nullable StateLog log)
+            StateLog log)
             throws IOException {
-        OffsetFile source = new OffsetFile(file, files, clock);
-        OffsetQuota quota = new OffsetQuota(maxOffsets, memory);
-        Offsets offsets = new Offsets(source, bounds, quota, clock, log);
-        offsets.apply(source.load());
-        int journalEntries = source.loadChanges(changes -> {
-            offsets.apply(changes);
-            offsets.changed = true;
+        Offsets offsets = new Offsets(
+                new OffsetFile(file, files, clock),
+                bounds,
+                new OffsetQuota(maxOffsets, memory),
+                clock,
+                self -> new OffsetState(self, self.table, self.positions, log));
+        offsets.load();
+        return offsets;
+    }
+
+    private void load() throws IOException {
+        apply(file.load());
+        int journalEntries = file.loadChanges(changes -> {
+            apply(changes);
+            changed = true;
         });
-        if (log == null) {
-            offsets.positions.addBreak(Break.Cause.LOSS, 0);
-            offsets.positions.rewindLost(0).forEach(offsets::changed);
-        }
-        offsets.table.count();
+        table.count();
         LOG.info(
                 "offsets loaded file=[{}] groupsInTopics=[{}] journalEntries=[{}]",
-                source.path(),
-                offsets.table.size(),
+                file.path(),
+                table.size(),
                 journalEntries);
-        return offsets;
     }
 
     /** The table as replicated state. Needs a state log. Not part of the public API. */
     public ReplicatedOffsets replicated() {
-        return Objects.requireNonNull(state, "state");
+        return (ReplicatedOffsets) log;
     }
 
     /** The rules for consumers' pulls and commits. Not part of the public API. */
@@ -135,13 +146,11 @@ public final class Offsets {
     }
 
     boolean isMaster() {
-        return state == null || state.isMaster();
+        return log.isMaster();
     }
 
     void logHistory(String line) {
-        if (state != null) {
-            state.logHistory(line);
-        }
+        log.logHistory(line);
     }
 
     String fileStamp() {
@@ -429,13 +438,7 @@ public final class Offsets {
         synchronized (writeLock) {
             // Written even if nothing is left in memory, because a repeated deletion may be the retry of a failed
             // write.
-            OffsetState logged = state;
-            if (logged == null) {
-                change.run();
-                persist();
-            } else {
-                logged.commitDeletion(kind, name, change);
-            }
+            log.commitDeletion(kind, name, change);
         }
     }
 
@@ -482,7 +485,7 @@ public final class Offsets {
      * the next {@link #persist}.
      */
     public void note() {
-        if (!unlogged.isEmpty() || (state != null && state.hasUnloggedHistory())) {
+        if (!unlogged.isEmpty() || log.hasUnloggedHistory()) {
             var unused = tryLogChanges();
         }
     }
@@ -492,10 +495,7 @@ public final class Offsets {
         synchronized (writeLock) {
             List<GroupTopic> keys = List.copyOf(unlogged);
             keys.forEach(unlogged::remove);
-            OffsetState logged = state;
-            if (logged == null
-                    ? keys.isEmpty() || file.append(table.collect(keys, DataVersion.NONE))
-                    : logged.offer(keys)) {
+            if (log.offer(keys)) {
                 return true;
             }
             unlogged.addAll(keys);
@@ -507,14 +507,11 @@ public final class Offsets {
         return unlogged;
     }
 
-    /** Writes the table with the given changes, and applies them in memory once they are on disk. */
+    /** Stores the given changes, and applies them in memory once they are on disk. */
     private void store(String what, Map<GroupTopic, SortedMap<Integer, Long>> changes, Update update) {
         synchronized (writeLock) {
-            OffsetState logged = state;
-            ConsumerOffsets now =
-                    logged == null ? table.collect(file.nextVersion()) : table.collect(List.of(), DataVersion.NONE);
-            SortedMap<String, SortedMap<Integer, Long>> offsets = new TreeMap<>(now.offsets());
-            SortedMap<String, SortedMap<Integer, Long>> resets = new TreeMap<>(now.resets());
+            SortedMap<String, SortedMap<Integer, Long>> offsets = new TreeMap<>();
+            SortedMap<String, SortedMap<Integer, Long>> resets = new TreeMap<>();
             changes.forEach((key, queues) -> {
                 Progress preview = new Progress();
                 Progress known = table.find(key);
@@ -527,19 +524,12 @@ public final class Offsets {
                 resets.put(key.key(), preview.resets());
             });
             resets.values().removeIf(Map::isEmpty);
-            Runnable change = () -> changes.forEach((key, queues) -> update.apply(table.getOrCreate(key), queues));
             try {
-                ConsumerOffsets next = new ConsumerOffsets(now.dataVersion(), offsets, resets);
-                if (logged == null) {
-                    file.write(next);
-                    change.run();
-                } else {
-                    logged.commit(next, () -> {
-                        change.run();
-                        // Commits that were logged while the record waited would undo it on the slaves.
-                        unlogged.addAll(changes.keySet());
-                    });
-                }
+                log.commit(new ConsumerOffsets(DataVersion.NONE, offsets, resets), () -> {
+                    changes.forEach((key, queues) -> update.apply(table.getOrCreate(key), queues));
+                    // Commits that were logged while the record waited would undo it on the slaves.
+                    unlogged.addAll(changes.keySet());
+                });
             } catch (IOException failure) {
                 LOG.error("offsets not stored what=[{}]", what, failure);
                 throw new RequestFailed(
@@ -554,8 +544,7 @@ public final class Offsets {
         if (!changed) {
             changed = true;
         }
-        OffsetState logged = state;
-        if (logged == null || !logged.committedOnSlave(key)) {
+        if (!log.committedOnSlave(key)) {
             unlogged.add(key);
         }
     }

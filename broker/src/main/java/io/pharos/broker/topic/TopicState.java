@@ -146,6 +146,14 @@ final class TopicState implements StateComponent {
         }
     }
 
+    /** The same for a record, if the table has no log. */
+    void writeThrough(byte[] record) throws IOException {
+        TableChange change = read(ByteBuffer.wrap(record));
+        if (byName.keySet().containsAll(change.names())) {
+            writeThrough(TopicTable.decode(change.document()).topics(), change.names());
+        }
+    }
+
     private void persist() throws IOException {
         synchronized (fileLock) {
             Version now = current;

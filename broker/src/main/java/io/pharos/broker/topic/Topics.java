@@ -3,9 +3,9 @@ package io.pharos.broker.topic;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.feature.internal.ExtensionPoint;
-import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.state.internal.TableLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.internal.TopicAttribute;
@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,7 @@ public final class Topics {
 
     private final Set<String> awaitedDeletions = ConcurrentHashMap.newKeySet();
     private volatile boolean autoCreate;
-    private final @Nullable ChangeLog changeLog;
+    private final TableLog log;
     private final TopicState state;
 
     private Topics(
@@ -77,13 +78,13 @@ public final class Topics {
             TableFile file,
             Clock clock,
             TableQuota quota,
-            @Nullable StateLog log,
+            Function<TopicState, TableLog> logs,
             ObjLongConsumer<String> deleted) {
         this.quota = quota;
         this.settings = settings;
         this.autoCreate = settings.autoCreate();
         state = new TopicState(file, clock, this::addSystemTopics, this::changed, deleted);
-        changeLog = log == null ? null : log.changesOf(state);
+        log = logs.apply(state);
         quota.countBy(state::weight);
         this.clock = clock;
     }
@@ -103,13 +104,20 @@ public final class Topics {
      * @throws IOException if files exist but none is readable, so that topics are never lost silently
      */
     public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock) throws IOException {
-        return open(path, settings, files, clock, TableQuota.UNLIMITED, null, (topic, offset) -> {});
+        return load(
+                path,
+                settings,
+                files,
+                clock,
+                TableQuota.UNLIMITED,
+                state -> state::writeThrough,
+                (topic, offset) -> {});
     }
 
     /**
      * Loads the table with a limit on its growth. Not part of the public API.
      *
-     * @param log stores the changes; null to write the file at each change
+     * @param log stores the changes
      * @param deleted is called with the name and the record's offset when a deletion is applied
      */
     public static Topics open(
@@ -118,12 +126,24 @@ public final class Topics {
             FileOps files,
             Clock clock,
             TableQuota quota,
-            @Nullable StateLog log,
+            StateLog log,
+            ObjLongConsumer<String> deleted)
+            throws IOException {
+        return load(path, settings, files, clock, quota, log::changesOf, deleted);
+    }
+
+    private static Topics load(
+            Path path,
+            TopicSettings settings,
+            FileOps files,
+            Clock clock,
+            TableQuota quota,
+            Function<TopicState, TableLog> logs,
             ObjLongConsumer<String> deleted)
             throws IOException {
         TableFile file = new TableFile(path, TopicTable::decode, files);
         Optional<byte[]> content = file.load("to start without topics");
-        Topics topics = new Topics(settings, file, clock, quota, log, deleted);
+        Topics topics = new Topics(settings, file, clock, quota, logs, deleted);
         if (content.isPresent()) {
             topics.state.load(TopicTable.decode(ByteBuffer.wrap(content.get())));
         }
@@ -386,7 +406,7 @@ public final class Topics {
                 }
             }
             if (changes.isEmpty()) {
-                requireSettled();
+                log.requireSettled();
                 return changes;
             }
             approval.accept(changes);
@@ -418,13 +438,6 @@ public final class Topics {
         return TopicAttributes.runtimeInfo(attributes.all());
     }
 
-    private void requireSettled() {
-        ChangeLog log = changeLog;
-        if (log != null) {
-            log.requireSettled();
-        }
-    }
-
     /** Compares with the table in force, because one request can name a topic twice. */
     private void startGraceIfLosingWrite(TopicConfig next) {
         TopicConfig current = find(next.name());
@@ -448,8 +461,7 @@ public final class Topics {
                     marked.put(name, topic.withOrder(true));
                 }
             }
-            ChangeLog log = changeLog;
-            if (!marked.isEmpty() && (log == null || log.isWritable())) {
+            if (!marked.isEmpty() && log.isWritable()) {
                 store("order of topics " + Quoted.bounded(marked.keySet().toString()), marked);
             }
         }
@@ -497,9 +509,7 @@ public final class Topics {
         synchronized (writeLock) {
             TopicConfig before = find(topic);
             // Slaves must also delete the queues of a topic that is no longer in the table.
-            if (before != null || changeLog != null) {
-                store("topic[" + Quoted.bounded(topic) + "]", Map.of(), () -> writeDeletion(topic));
-            }
+            store("topic[" + Quoted.bounded(topic) + "]", Map.of(), () -> writeDeletion(topic));
             return before;
         }
     }
@@ -547,11 +557,6 @@ public final class Topics {
     }
 
     private void write(Map<String, TopicConfig> changed, List<String> deleted) throws IOException {
-        ChangeLog log = changeLog;
-        if (log == null) {
-            state.writeThrough(changed, deleted);
-        } else {
-            log.commit(TopicState.record(changed, deleted));
-        }
+        log.commit(TopicState.record(changed, deleted));
     }
 }

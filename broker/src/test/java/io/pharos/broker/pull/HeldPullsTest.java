@@ -75,18 +75,19 @@ class HeldPullsTest {
     }
 
     @Test
-    void deletionMovesWaitingPullsButMakesABroadcastingConsumerPullAgain() {
+    void deletionMovesWaitingPullsAndLetsAnOldBroadcastingConsumerKeepItsBuffer() {
         send("a", "t");
         CompletableFuture<Reply> waiting = pull(Pulls.held(1, null));
+        broker.subscriptions.put(2L, new Subscribed(true, true, false, 1, TagSelection.ALL));
+        CompletableFuture<Reply> broadcasting = broker.ask(Pulls.held("h", 1), new FakeConnection(2, broker.clock));
+
+        broker.offsets.replicated().topicDeleted("T", broker.store.logEnd());
         broker.pulling.deleted("T");
+
         assertThat(waiting.join().code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
         assertThat(waiting.join().ext().get("nextBeginOffset")).isEqualTo("0");
-
-        broker.subscriptions.put(1L, new Subscribed(true, true, false, 1, TagSelection.ALL));
-        CompletableFuture<Reply> broadcasting = pull(Pulls.held(1, null));
-        broker.pulling.deleted("T");
         assertThat(broadcasting.join().code()).isEqualTo(ResponseCode.PULL_RETRY_IMMEDIATELY);
-        assertThat(broadcasting.join().ext().get("nextBeginOffset")).isEqualTo("1");
+        assertThat(broadcasting.join().ext().get("nextBeginOffset")).isEqualTo("0");
     }
 
     /** A pull for a given subscription version, with a long poll of ten seconds. */
@@ -269,7 +270,7 @@ class HeldPullsTest {
         send("a", "t");
         CompletableFuture<Reply> waiting = pull(Pulls.held(1, null));
         CompletableFuture<Reply> other = broker.ask(Pulls.held("h", 1), broker.client);
-        broker.resets.put("T0", 0L);
+        broker.offsets.reset("g", "T", 0, 0);
         broker.pulling.reset("g", "T", Set.of(0, 1));
         Reply moved = waiting.join();
         assertThat(moved.code()).isEqualTo(21);
@@ -278,10 +279,10 @@ class HeldPullsTest {
         assertThat(bodies(pull(Pulls.held(0, null)).join())).containsExactly("a");
 
         CompletableFuture<Reply> atTarget = pull(Pulls.held(1, null));
-        broker.resets.put("T0", 1L);
+        broker.offsets.reset("g", "T", 0, 1);
         broker.pulling.reset("g", "T", Set.of(0));
         assertThat(atTarget).as("it already waits at the reset's target").isNotDone();
-        assertThat(broker.resets).isEmpty();
+        assertThat(broker.offsets.findReset("g", "T", 0)).isEmpty();
     }
 
     @Test

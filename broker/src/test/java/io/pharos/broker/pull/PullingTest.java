@@ -132,25 +132,23 @@ class PullingTest {
     void aStalePullResumesAtTheGroupOffset() {
         send(5);
         broker.subscribe(1, "*");
-        broker.committed.put("T0", 3L);
+        assertThat(bodies(broker.ask(Pulls.of(0, 0, 1, 0, null)))).containsExactly("m0");
+        broker.offsets.commit("g", "T", 0, 3);
         assertResponse(broker.ask(Pulls.of(0, 1, 32, 0, null)), 20, "CONSUMED_MEANWHILE", 3, 0, 5);
         assertThat(bodies(broker.ask(Pulls.of(0, 3, 32, 0, null)))).containsExactly("m3", "m4");
-        broker.committed.put("T0", 6L);
-        assertThat(bodies(broker.ask(Pulls.of(0, 4, 32, 0, null))))
-                .as("an offset beyond the end is of messages that were lost")
-                .containsExactly("m4");
-        assertThat(broker.sought).isEmpty();
+        assertThat(bodies(broker.ask(Pulls.of(0, 2, 1, 0, null))))
+                .as("a rewind")
+                .containsExactly("m2");
     }
 
     @Test
     void pullAndBroadcastConsumersMayReadAnyOffset() {
         send(5);
-        broker.committed.put("T0", 3L);
+        broker.offsets.commit("g", "T", 0, 3);
         broker.subscriptions.put(1L, new Subscribed(true, false, false, 1, TagSelection.ALL));
         assertThat(bodies(broker.ask(Pulls.of(0, 2, 32, 0, null)))).containsExactly("m2", "m3", "m4");
         broker.subscriptions.clear();
         assertThat(bodies(broker.ask(Pulls.at(2)))).containsExactly("m2", "m3", "m4");
-        assertThat(broker.sought).containsExactly(2L, 2L);
     }
 
     @Test
@@ -208,11 +206,16 @@ class PullingTest {
     @Test
     void pullCommitsItsOffsetAndAResetIsRepeatedUntilFollowed() {
         send(5);
-        PullMessage committing = new PullMessage(
-                false, "g", "T", 0, 4, 32, PullMessage.SUBSCRIPTION | PullMessage.COMMIT, 3, 0, null, 0, "TAG", null);
-        broker.resets.put("T0", 1L);
+        broker.subscribe(1, "*");
+        PullMessage committing =
+                new PullMessage(false, "g", "T", 0, 4, 32, PullMessage.COMMIT, 3, 0, null, 0, "TAG", null);
+        assertThat(bodies(broker.ask(committing))).containsExactly("m4");
+        assertThat(broker.offsets.find("g", "T", 0)).hasValue(3);
+        broker.offsets.reset("g", "T", 0, 1);
         assertResponse(broker.ask(committing), 21, "OFFSET_RESET", 1, 0, 5);
-        assertThat(broker.committed).isEqualTo(Map.of("T0", 3L));
+        assertThat(broker.offsets.find("g", "T", 0))
+                .as("the commit does not undo the reset")
+                .hasValue(1);
         assertResponse(broker.ask(committing), 21, "OFFSET_RESET", 1, 0, 5);
         assertThat(bodies(broker.ask(Pulls.at(1)))).hasSize(4);
         assertThat(bodies(broker.ask(Pulls.at(4)))).hasSize(1);
@@ -228,11 +231,13 @@ class PullingTest {
         int flags = PullMessage.SUBSCRIPTION | PullMessage.COMMIT;
         CompletableFuture<Reply> first = broker.ask(
                 new PullMessage(false, "g", "T", 0, 1, 32, flags, 1, 0, null, 0, "TAG", null), broker.client);
-        assertThat(broker.committed).as("a commit opens the queue too").isEmpty();
+        assertThat(broker.offsets.find("g", "T", 0))
+                .as("a commit opens the queue too")
+                .isEmpty();
         broker.disk = Runnable::run;
         waiting.forEach(Runnable::run);
         assertThat(bodies(first.join())).containsExactly("m1");
-        assertThat(broker.committed).isEqualTo(Map.of("T0", 1L));
+        assertThat(broker.offsets.find("g", "T", 0)).hasValue(1);
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The state records of one component, for callers that may block. Thread-safe. */
-public final class ChangeLog {
+public final class ChangeLog implements TableLog {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final StateLog state;
@@ -27,7 +27,7 @@ public final class ChangeLog {
         this.store = store;
     }
 
-    /** False on a slave. */
+    @Override
     public boolean isWritable() {
         return store.fenced().isEmpty();
     }
@@ -38,6 +38,7 @@ public final class ChangeLog {
      * @throws RequestFailed 14 if the broker is no master, or its disk or its replicas did not accept the change. A change
      *     that was appended may still be applied later
      */
+    @Override
     public void commit(byte[] change) throws IOException {
         commit(change, () -> {});
     }
@@ -66,6 +67,7 @@ public final class ChangeLog {
      *
      * @throws RequestFailed 14 while a change that has timed out is undecided
      */
+    @Override
     public void requireSettled() {
         // After a truncation, the log ends before the awaited offset.
         if (!timedOut.isDone() && state.appliedOffset() < end()) {
@@ -132,6 +134,7 @@ public final class ChangeLog {
     }
 
     /** The component has changed without a record, so its next snapshot must be written. */
+    @Override
     public void changedLocally() {
         state.snapshots().touch(component);
     }

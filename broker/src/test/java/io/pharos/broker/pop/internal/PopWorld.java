@@ -1,6 +1,7 @@
 package io.pharos.broker.pop.internal;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.MasterLog;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.QueueBounds;
@@ -54,6 +55,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     PopService service;
 
     private final MessageStore store;
+    private final MasterLog offsetLog;
     private final LongPolls polls;
     private final PopService.Limits limits;
     private final Deque<Unconfirmed> unconfirmed = new ArrayDeque<>();
@@ -73,7 +75,9 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
                 (topic, queueId, next) -> arrived(topic, queueId, next));
         polls = new LongPolls(new LocalQueues(store), clock);
         polls.start(timer);
-        offsets = Offsets.open(directory.resolve("offsets.json"), FileOps.system(), this, clock, 1_000);
+        offsetLog = new MasterLog(directory.resolve("offsets"), clock);
+        offsets = offsetLog.start(
+                () -> offsetLog.openOffsets(directory.resolve("offsets.json"), FileOps.system(), this, 1_000));
         start();
     }
 
@@ -261,6 +265,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
 
     @Override
     public void close() {
+        offsetLog.close();
         store.close();
     }
 }
