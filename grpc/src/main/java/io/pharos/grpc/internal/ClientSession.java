@@ -184,6 +184,11 @@ final class ClientSession implements VerifiedConnection {
         }
     }
 
+    /** Whether its settings or a heartbeat have named a consumer group. */
+    synchronized boolean isMember() {
+        return !memberships.isEmpty();
+    }
+
     /** Returns whether it is new. */
     private synchronized boolean addProducerGroup(String topic) {
         return producerGroups.size() < HeartBeatBody.MOST_GROUPS - 1 && producerGroups.add(topic);

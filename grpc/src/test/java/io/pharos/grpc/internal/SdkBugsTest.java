@@ -18,8 +18,11 @@ import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
+import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.ReceiveMessageRequest;
+import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.Channel;
 import io.pharos.grpc.internal.GrpcRig.Exchange;
@@ -118,14 +121,46 @@ class SdkBugsTest {
 
         assertThat(consume(java, 12))
                 .isEqualTo(IntStream.rangeClosed(1, 12).mapToObj(i -> "m" + i).toList());
-        ForwardMessageToDeadLetterQueueRequest givenUp = ForwardMessageToDeadLetterQueueRequest.newBuilder()
+        assertStatus(giveUp(java, failing), Code.OK, "");
+        assertThat(deadLetters()).isEqualTo("1");
+    }
+
+    private static Status giveUp(Channel client, Received received) {
+        return stub(client)
+                .forwardMessageToDeadLetterQueue(ForwardMessageToDeadLetterQueueRequest.newBuilder()
+                        .setGroup(GROUP)
+                        .setTopic(TOPIC)
+                        .setReceiptHandle(received.handle())
+                        .build())
+                .getStatus();
+    }
+
+    private String deadLetters() {
+        return rig.remoting(new GetMaxOffset("%DLQ%workers", 0, true)).ext().get("offset");
+    }
+
+    @Test
+    void nodeMakesDeadLettersOnlyUntilItsShutdown() {
+        Channel node = connect("node", "HTTP");
+        sendOrdered(node, 3);
+        HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
                 .setGroup(GROUP)
-                .setTopic(TOPIC)
-                .setReceiptHandle(failing.handle())
+                .setClientType(ClientType.PUSH_CONSUMER)
                 .build();
-        assertStatus(stub(java).forwardMessageToDeadLetterQueue(givenUp).getStatus(), Code.OK, "");
-        assertThat(rig.remoting(new GetMaxOffset("%DLQ%workers", 0, true)).ext().get("offset"))
-                .isEqualTo("1");
+        assertStatus(stub(node).heartbeat(heartbeat).getStatus(), Code.OK, "");
+        assertStatus(giveUp(node, receive(node, push(LONG))), Code.OK, "");
+
+        assertStatus(
+                stub(node)
+                        .notifyClientTermination(NotifyClientTerminationRequest.getDefaultInstance())
+                        .getStatus(),
+                Code.OK,
+                "");
+        assertStatus(giveUp(node, receive(node, push(LONG))), Code.PRECONDITION_FAILED, "has stopped");
+
+        clock.skip(61_000);
+        assertThat(consume(connect("next", "HTTP"), 2)).containsExactly("m1", "m2");
+        assertThat(deadLetters()).isEqualTo("1");
     }
 
     /** The application of a simple consumer sees the status, so it learns that the message comes again. */
