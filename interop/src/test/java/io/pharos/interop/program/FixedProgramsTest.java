@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Apache RocketMQ's clients get what the manual promises in {@link FixedPrograms}. */
-@Tag(Tags.INTEGRATION)
+@Tag(Tags.CLUSTER)
 class FixedProgramsTest {
     static Stream<Batch> batches() {
         return Stream.of(
