@@ -78,6 +78,6 @@ public final class AdminBuilder {
         AdminClient client = Session.translate(
                 () -> new AdminClient(new AdminConfig(nameServers, requestTimeout, tls, credential), Clock.system()));
         client.leaveOut(retiredBrokers);
-        return new PharosAdmin(new Session(client, new Scope(cluster, List.of()), requestTimeout));
+        return new PharosAdmin(new Session(client, new Scope(cluster, List.of())));
     }
 }

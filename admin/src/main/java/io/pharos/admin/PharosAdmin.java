@@ -2,7 +2,6 @@ package io.pharos.admin;
 
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.rpc.Outcome;
 import java.util.List;
@@ -62,8 +61,8 @@ public final class PharosAdmin implements AutoCloseable {
      * @throws AdminFailure if no name server responds, or a broker denies this caller
      */
     public List<BrokerHealth> brokers() {
-        ClusterSnapshot cluster = Session.translate(
-                () -> ClusterSnapshot.read(Roster.read(session.client()).requireResponse(), true));
+        ClusterSnapshot cluster =
+                Session.translate(() -> ClusterSnapshot.read(session.members().requireResponse(), true));
         session.requireBrokers(
                 cluster.failures().stream().filter(Outcome::isDenial).toList());
         return cluster.members().stream()

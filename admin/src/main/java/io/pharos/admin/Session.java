@@ -6,7 +6,6 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -14,11 +13,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the operations of a {@link PharosAdmin}, and turns each result that lacks a broker into an {@link AdminFailure}. */
-record Session(AdminClient client, Scope scope, Duration requestTimeout) {
+record Session(AdminClient client, Scope scope) {
+    Roster members() {
+        return Roster.read(client);
+    }
+
     /** Runs an operation, unless it would miss a broker group that is down. */
     <T> T run(Supplier<T> operation) {
         return translate(() -> {
-            requireSuccess(Roster.read(client).failures(scope).stream()
+            requireSuccess(members().failures(scope).stream()
                     .map(missed ->
                             new Outcome(missed.target(), false, missed.detail() + ", or name it in retiredBroker")));
             return operation.get();

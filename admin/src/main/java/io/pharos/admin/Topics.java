@@ -2,27 +2,15 @@ package io.pharos.admin;
 
 import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.QueueRange;
-import io.pharos.admin.internal.restart.Refusal;
-import io.pharos.admin.internal.restart.Waiter;
-import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.admin.internal.topic.TopicPurge;
-import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.namesrv.GetRouteInfo;
-import io.pharos.protocol.route.QueueData;
-import io.pharos.protocol.route.RouteCodec;
-import io.pharos.protocol.route.TopicRoute;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The topics of a cluster. Thread-safe. Every method blocks, and throws {@link AdminFailure} if it fails. */
 public final class Topics {
@@ -68,11 +56,8 @@ public final class Topics {
      * @param attributes such as {@code message.type=FIFO} or {@code dedup.window=10m}
      */
     public void create(String topic, int queues, Map<String, String> attributes) {
-        awaitRoutes(
-                topic,
-                queues,
-                session.run(() -> topics.create(
-                        session.scope(), topic, new TopicChange(queues, queues, null, null, attributes))));
+        session.change(
+                () -> topics.create(session.scope(), topic, new TopicChange(queues, queues, null, null, attributes)));
     }
 
     /**
@@ -80,13 +65,13 @@ public final class Topics {
      * Ordering keys then map to other queues. A lower number is refused, because it would hide messages from consumers.
      */
     public void addQueues(String topic, int totalQueues) {
-        awaitRoutes(topic, totalQueues, session.run(() -> {
+        session.change(() -> {
             TopicChange change = new TopicChange(totalQueues, totalQueues, null, null, Map.of());
             if (topics.removesReadQueues(session.scope(), topic, change)) {
                 throw needsConfirmation("fewer queues would hide messages of " + topic + " from consumers");
             }
             return topics.update(session.scope(), topic, change);
-        }));
+        });
     }
 
     /** Sets these attributes, and keeps the others. A retention that would expire stored messages is refused. */
@@ -126,42 +111,5 @@ public final class Topics {
     private static AdminFailure needsConfirmation(String risk) {
         return new AdminFailure(
                 AdminFailure.Reason.REJECTED, risk + "; to do so anyway, confirm it in 'pharos topic update'");
-    }
-
-    /** A broker responds before it has registered the change with the name servers. */
-    private void awaitRoutes(String topic, int queues, List<Outcome> outcomes) {
-        session.requireBrokers(outcomes);
-        List<String> brokers =
-                outcomes.stream().filter(Outcome::ok).map(Outcome::target).toList();
-        Waiter waiter = new Waiter(session.client().clock(), session.requestTimeout(), progress -> {});
-        try {
-            waiter.until(() -> isRouted(topic, queues, brokers)
-                    ? Optional.empty()
-                    : Refusal.forNow("topic " + topic + " is changed, but a name server lacks its new route"));
-        } catch (InterruptedException interrupted) {
-            throw new AdminFailure(
-                    AdminFailure.Reason.INCOMPLETE, AdminException.interrupted().getMessage());
-        } catch (AdminException late) {
-            throw new AdminFailure(AdminFailure.Reason.INCOMPLETE, late.getMessage());
-        }
-    }
-
-    /** Whether every name server that responds lists the queues on all these brokers. */
-    private boolean isRouted(String topic, int queues, List<String> brokers) {
-        AdminClient client = session.client();
-        GetRouteInfo request = new GetRouteInfo(topic, true, false, null);
-        Collection<Optional<TopicRoute>> routes = client.gather(
-                        client.nameServers(),
-                        address -> client.find(address, request, ResponseCode.TOPIC_NOT_EXIST, RouteCodec::decode))
-                .value()
-                .values();
-        return !routes.isEmpty()
-                && routes.stream()
-                        .allMatch(route -> route.stream()
-                                .flatMap(found -> found.queues().stream())
-                                .filter(data -> data.readQueues() == queues)
-                                .map(QueueData::brokerName)
-                                .toList()
-                                .containsAll(brokers));
     }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.Replica;
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -103,12 +102,12 @@ final class NodeProcesses {
             if (!haveBooted()) {
                 continue;
             }
-            Roster roster = Roster.read(client);
-            if (roster.views().isEmpty() && ++failures == MAX_FAILED_QUERIES) {
+            ClusterSnapshot cluster = ClusterSnapshot.read(client, client.nameServers(), false);
+            if (cluster.roster().views().isEmpty() && ++failures == MAX_FAILED_QUERIES) {
                 // The servers run and are not just slow, so they require credentials.
                 return 0;
             }
-            for (BrokerGroup group : ClusterSnapshot.read(roster, false).replicated()) {
+            for (BrokerGroup group : cluster.replicated()) {
                 List<Replica> healthy = group.replicas().stream()
                         .filter(replica -> replica.problem() == null && Boolean.TRUE.equals(replica.inSync()))
                         .toList();

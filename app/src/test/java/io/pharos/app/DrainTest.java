@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.drain.Blocker;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.drain.Drain;
@@ -79,10 +79,12 @@ class DrainTest {
         cluster.ok("undrain old");
         cluster.ok("undrain old");
         send(old, "orders", "again");
-        Discovery discovery = new Discovery(old.client());
         for (String nameServer : old.client().nameServers()) {
-            await().until(() -> discovery.writableBrokers(nameServer, "orders").contains(old.ref()));
-            assertThat(discovery.writableBrokers(nameServer, "archive")).isEmpty();
+            await().until(() -> new TopicRoutes(old.client())
+                    .writableBrokers(nameServer, "orders")
+                    .contains(old.ref()));
+            assertThat(new TopicRoutes(old.client()).writableBrokers(nameServer, "archive"))
+                    .isEmpty();
         }
     }
 

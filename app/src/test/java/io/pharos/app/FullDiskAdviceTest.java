@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.suite.internal.Prerequisites;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ class FullDiskAdviceTest {
                     cluster.startBroker("a", "diskSpaceCleanForciblyRatio=35", "diskSpaceWarningLevelRatio=40");
 
             Files.write(disk.resolve("ballast"), new byte[16 << 20]);
-            await().until(() -> new Discovery(broker.client()).isWriteStopped(broker));
+            await().until(() -> new TopicRoutes(broker.client()).isWriteStopped(broker));
 
             assertThat(cluster.fails("doctor"))
                     .contains("cannot accept sends", "free space")

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.RegionChanges;
@@ -139,9 +139,8 @@ class MirrorCommandsTest {
                 Set.of(region.broker(1).ref().address(), region.broker(2).ref().address());
         for (ReplicaRig nameServer : List.of(rig.east, rig.west)) {
             await().ignoreExceptions()
-                    .untilAsserted(() -> assertThat(new Discovery(nameServer.admin())
+                    .untilAsserted(() -> assertThat(Roster.read(nameServer.admin())
                                     .views()
-                                    .value()
                                     .get(nameServer.nameServer(1))
                                     .brokers()
                                     .get("broker-a")
@@ -215,7 +214,7 @@ class MirrorCommandsTest {
         rig.awaitCopied(rig.west, rig.east);
         // The name server that has returned lists the old slave too, until its route snapshot expires.
         await().untilAsserted(() -> assertThat(
-                        new Discovery(rig.east.admin()).broker("broker-a").ref().master())
+                        Roster.read(rig.east.admin()).broker("broker-a").ref().master())
                 .isEqualTo(rig.master(rig.west).ref().address()));
         rig.east.awaitMessagesEverywhere(newer);
         assertThat(rig.master(rig.west).offsets().entries().toString())

@@ -9,7 +9,6 @@ import io.pharos.admin.BrokerHealth;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Verdict.Status;
@@ -396,7 +395,7 @@ class OutageCommandsTest {
         }
         secondNameServer = cluster.nameServer(1).address();
         a = cluster.startBroker("a", SERVERS);
-        b = new Discovery(a.client()).broker("b");
+        b = Roster.read(a.client()).broker("b");
     }
 
     private void startReplicas() throws Exception {

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
@@ -242,7 +242,7 @@ final class ReplicaRig implements AutoCloseable {
 
     private boolean isRegistered(int machine) {
         String address = broker(machine).ref().address();
-        Map<String, ClusterInfo> views = new Discovery(admin).views().value();
+        Map<String, ClusterInfo> views = Roster.read(admin).views();
         return views.values().stream()
                 .flatMap(view -> view.brokers().values().stream())
                 .anyMatch(group -> group.addresses().containsValue(address));

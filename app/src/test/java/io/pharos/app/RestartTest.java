@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.restart.RestartStatus;
 import io.pharos.admin.internal.restart.RollingRestart;
 import io.pharos.admin.internal.restart.RollingRestart.Options;
@@ -284,7 +284,7 @@ class RestartTest {
         String removed = rig.nameServer(1);
         GetRouteInfo query = new GetRouteInfo("orders", true, false, null);
         await().ignoreExceptions()
-                .until(() -> !new Discovery(rig.admin())
+                .until(() -> !new TopicRoutes(rig.admin())
                         .writableBrokers(removed, "orders")
                         .isEmpty());
         try (PharosClient client = PharosClient.connect(removed)) {

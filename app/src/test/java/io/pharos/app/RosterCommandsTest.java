@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PushConsumer;
@@ -263,7 +262,7 @@ class RosterCommandsTest {
     @Test
     void doctorNamesBothMastersWithOneName() throws Exception {
         cluster.startBroker("twin", "brokerName=a");
-        await().until(() -> !new Discovery(first.client()).broker("a").ref().equals(first.ref()));
+        await().until(() -> !Roster.read(first.client()).broker("a").ref().equals(first.ref()));
         // A change makes a broker register at once.
         first.putTopic(orders(first).withPermission(4));
 

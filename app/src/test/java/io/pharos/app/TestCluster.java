@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
@@ -153,7 +153,7 @@ final class TestCluster implements AutoCloseable {
                     .brokers()
                     .containsKey(group));
         }
-        return new Discovery(admin).broker(group);
+        return Roster.read(admin).broker(group);
     }
 
     /** Restarts a name server on its port. Settings are {@code key=value}. */

@@ -6,7 +6,7 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -181,11 +181,10 @@ public final class ConsoleBenchmark implements Callable<Integer> {
     private void populate(String nameServer) throws InterruptedException {
         AdminConfig config = new AdminConfig(List.of(nameServer), Duration.ofMinutes(1), null, null);
         try (AdminClient client = new AdminClient(config, Clock.system())) {
-            Discovery discovery = new Discovery(client);
-            while (discovery.brokers().value().size() < 2) {
+            while (Roster.read(client).brokers().size() < 2) {
                 Thread.sleep(100);
             }
-            for (BrokerClient broker : discovery.brokers().value()) {
+            for (BrokerClient broker : Roster.read(client).brokers()) {
                 broker.putTopics(IntStream.range(0, topics)
                         .mapToObj(i -> new TopicConfig(
                                 "topic-" + i, QUEUES, QUEUES, READ_WRITE, 0, false, "SINGLE_TAG", Map.of()))

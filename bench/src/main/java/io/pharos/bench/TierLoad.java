@@ -2,7 +2,7 @@ package io.pharos.bench;
 
 import static java.util.Objects.requireNonNull;
 
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -46,9 +46,8 @@ final class TierLoad {
     static void createTopics(PharosSystem pharos, List<String> topics, int queues) {
         TopicChange settings = new TopicChange(queues, queues, null, null, Map.of());
         try (AdminClient admin = admin(pharos)) {
-            new Discovery(admin)
+            Roster.read(admin)
                     .brokers()
-                    .value()
                     .get(0)
                     .putTopics(topics.stream()
                             .map(topic -> settings.applyTo(TopicAdmin.defaults(topic)))

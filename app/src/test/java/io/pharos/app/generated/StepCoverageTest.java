@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.generated.cluster.Cluster;
 import io.pharos.app.generated.cluster.Outage;
@@ -71,7 +71,7 @@ class StepCoverageTest {
     private static List<String> supportedAttributes(Path directory) {
         try (Cluster cluster = Topology.SINGLE.start(
                 directory.resolve("servers"), Outage.NONE, Program.SMALL_FILES, Clock.system()::wallMillis)) {
-            BrokerClient broker = new Discovery(cluster.admin()).broker("a");
+            BrokerClient broker = Roster.read(cluster.admin()).broker("a");
             String refusal = catchThrowable(
                             () -> broker.putTopic(TopicAdmin.defaults("orders").withAttributes(Map.of("unknown", "1"))))
                     .getMessage();

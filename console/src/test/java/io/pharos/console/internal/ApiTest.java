@@ -5,8 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.drain.StopWrite;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
@@ -209,7 +210,7 @@ class ApiTest {
 
             client.expect(200, "DELETE", path, "");
 
-            await().atMost(TestCluster.TIMEOUT).until(() -> !new Discovery(own.admin).isWriteStopped(draining));
+            await().atMost(TestCluster.TIMEOUT).until(() -> !new TopicRoutes(own.admin).isWriteStopped(draining));
             assertThat(client.get(path)).hasToString("{\"running\":false,\"status\":null,\"problem\":null}");
         }
     }
@@ -228,7 +229,7 @@ class ApiTest {
             await().atMost(TestCluster.TIMEOUT)
                     .until(() -> client.get(path).at("/status/safeToStop").asBoolean());
 
-            new StopWrite(draining).resume();
+            new StopWrite(draining).resume(Roster.read(draining.client()));
             new FenceAdmin(own.admin).set("broker-a", null, "another drain", null);
 
             assertThat(client.get(path).findValuesAsText("kind")).contains("unconsumed");

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
@@ -119,11 +119,10 @@ final class TestCluster implements AutoCloseable {
         Map<String, String> all = new HashMap<>(settings);
         all.put("namesrvAddr", nameServer.address());
         startUnregisteredBroker(name, all);
-        Discovery discovery = new Discovery(admin);
         await().atMost(TIMEOUT)
-                .until(() -> discovery.brokers().value().stream()
+                .until(() -> Roster.read(admin).brokers().stream()
                         .anyMatch(broker -> broker.name().equals(name)));
-        return discovery.broker(name);
+        return Roster.read(admin).broker(name);
     }
 
     /** Returns its address. */

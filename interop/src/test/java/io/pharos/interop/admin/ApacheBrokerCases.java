@@ -12,9 +12,9 @@ import io.pharos.admin.TopicDescription;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
@@ -77,12 +77,12 @@ abstract class ApacheBrokerCases {
         process.awaitRegistered(nameServer);
         client = Fixtures.client(nameServer);
         admin = PharosAdmin.connect(nameServer.address());
-        broker = new Discovery(client).broker("apache");
+        broker = Roster.read(client).broker("apache");
     }
 
     @AfterEach
     void undrain() {
-        succeeds(new StopWrite(broker).resume());
+        succeeds(new StopWrite(broker).resume(Roster.read(broker.client())));
     }
 
     @AfterAll
@@ -220,7 +220,7 @@ abstract class ApacheBrokerCases {
         broker.commit("lagging", "%RETRY%lagging", 0, 1);
         awaitSafe(drain);
         assertThat(broker.permission()).isEqualTo(4);
-        succeeds(new StopWrite(broker).resume());
+        succeeds(new StopWrite(broker).resume(Roster.read(broker.client())));
         Fixtures.awaitWritable(broker, topic);
     }
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.MessageSkip;
@@ -54,7 +54,7 @@ class ApacheConsumerRepairsTest {
         consumers = lab.receiver(Release.V5_5_0, nameServer.address());
         process.awaitRegistered(nameServer);
         client = Fixtures.client(nameServer);
-        broker = new Discovery(client).broker("a");
+        broker = Roster.read(client).broker("a");
     }
 
     @AfterAll

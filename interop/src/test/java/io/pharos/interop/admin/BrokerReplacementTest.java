@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.MetadataCopy;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.interop.agent.WorkloadAgent;
@@ -79,8 +79,8 @@ class BrokerReplacementTest {
                 .with("permissionGraceSeconds", Integer.toString(scenario.graceSeconds())));
         lab.broker(spec("fresh", nameServer).as(Broker.Kind.PHAROS)).awaitRegistered(nameServer);
         oldProcess.awaitRegistered(nameServer);
-        BrokerClient old = new Discovery(client).broker("old");
-        BrokerClient fresh = new Discovery(client).broker("fresh");
+        BrokerClient old = Roster.read(client).broker("old");
+        BrokerClient fresh = Roster.read(client).broker("fresh");
         Fixtures.createTopic(old, TOPIC, 4);
         Fixtures.awaitWritable(old, TOPIC);
         // The groups start at the last offset by default. Without offsets they could skip their first message on Apache

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -61,7 +61,7 @@ class ConsoleTest {
                             Console.bind(new ConsoleConfig(cluster, listen, null, Set.of(), TIMEOUT), Clock.system())) {
                 console.start();
                 url = console.url();
-                operate(new Discovery(client).broker("apache"));
+                operate(Roster.read(client).broker("apache"));
             }
         }
     }

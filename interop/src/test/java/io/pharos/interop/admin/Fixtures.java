@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -51,7 +51,7 @@ public final class Fixtures {
 
     static void awaitWritable(BrokerClient broker, String topic) {
         for (String nameServer : broker.client().nameServers()) {
-            await().until(() -> new Discovery(broker.client())
+            await().until(() -> new TopicRoutes(broker.client())
                     .writableBrokers(nameServer, topic)
                     .contains(broker.ref()));
         }

@@ -2,7 +2,7 @@ package io.pharos.interop.admin;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.interop.agent.WorkloadAgent;
 import io.pharos.interop.peer.Broker;
@@ -80,7 +80,7 @@ final class MigratingGroup implements AutoCloseable {
     /** The master's address according to the name server. */
     @Nullable
     String master() {
-        return new Discovery(client).broker(NAME).ref().master();
+        return Roster.read(client).broker(NAME).ref().master();
     }
 
     ChildJvm start(String line) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.migration.Migration;
 import io.pharos.admin.internal.migration.MigrationPlan;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -218,7 +218,7 @@ class MigrationHazardsTest {
                 .awaiting("its registration")
                 .until(() -> group.nameServer.child().logged("Broker conflicts") > 0);
         assertThat(group.master()).isEqualTo(pharos.address());
-        assertThat(new Discovery(group.client).writableBrokers(group.nameServer.address(), "orders"))
+        assertThat(new TopicRoutes(group.client).writableBrokers(group.nameServer.address(), "orders"))
                 .hasSize(1);
         assertThatThrownBy(() -> Fixtures.send(apache, "orders", "refused", Map.of()))
                 .hasMessageContaining("broker unable to service");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.interop.peer.Broker;
@@ -46,7 +46,7 @@ class PopRetriesHandBackTest {
                 .with("maxHashSlotNum", "1000")
                 .with("maxIndexNum", "4000");
         Broker pharos = lab.broker(spec.as(Broker.Kind.PHAROS)).awaitRegistered(nameServer);
-        leaveRetry(new Discovery(client).broker("a"));
+        leaveRetry(Roster.read(client).broker("a"));
 
         pharos.child().terminate();
 
@@ -58,7 +58,7 @@ class PopRetriesHandBackTest {
                 .with("storePathRootDir", store.toString())
                 .with("storePathCommitLog", store.resolve("commitlog").toString()));
         apache.awaiting("a route").until(() -> nameServer.route("orders").body().contains(apache.address()));
-        BrokerClient handedBack = new Discovery(client).broker("a");
+        BrokerClient handedBack = Roster.read(client).broker("a");
         await().untilAsserted(() -> assertThat(pop(handedBack, "orders")).contains("failed once"));
     }
 

@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.interop.agent.WorkloadAgent;
 import io.pharos.interop.peer.Broker;
@@ -95,12 +96,11 @@ class ReplicatedApacheDrainTest {
     private void drain(NameServer names, List<Broker> replicas) throws IOException {
         lab.broker(spec("broker-b", names).as(Broker.Kind.PHAROS)).awaitRegistered(names);
         try (AdminClient client = Fixtures.client(names)) {
-            Discovery discovery = new Discovery(client);
             replicas.get(0).awaiting("all replicas").until(() -> {
-                BrokerRef ref = discovery.broker("broker-a").ref();
+                BrokerRef ref = Roster.read(client).broker("broker-a").ref();
                 return ref.master() != null && ref.slaves().size() == replicas.size() - 1;
             });
-            Workload workload = startLoad(names, discovery.broker("broker-a"));
+            Workload workload = startLoad(names, Roster.read(client).broker("broker-a"));
             PharosCommand pharos = new PharosCommand(lab, names);
 
             assertThat(pharos.run("pharos migrate broker-a --yes").failed())
@@ -110,15 +110,19 @@ class ReplicatedApacheDrainTest {
             }
             assertThat(workload.counts().failed()).isZero();
 
-            String master = discovery.broker("broker-a").ref().address();
+            String master = Roster.read(client).broker("broker-a").ref().address();
             replicas.stream()
                     .filter(replica -> replica.address().equals(master))
                     .forEach(replica -> replica.child().terminate());
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
-                    .until(() -> !discovery.broker("broker-a").ref().address().equals(master));
+                    .until(() -> !Roster.read(client)
+                            .broker("broker-a")
+                            .ref()
+                            .address()
+                            .equals(master));
             awaitSends(workload, 500);
-            assertThat(discovery.writableBrokers(names.address(), TOPIC))
+            assertThat(new TopicRoutes(client).writableBrokers(names.address(), TOPIC))
                     .extracting(BrokerRef::name)
                     .containsExactly("broker-b");
             replicas.forEach(replica -> replica.child().kill());
@@ -130,7 +134,7 @@ class ReplicatedApacheDrainTest {
             LOG.info("group drained replicas=[{}] counts=[{}]", replicas.size(), workload.counts());
             assertThat(workload.counts().failed()).isZero();
             assertThat(workload.counts().early()).isZero();
-            assertThat(discovery.broker("broker-b").runtime().stats().number("timerCongestNum"))
+            assertThat(Roster.read(client).broker("broker-b").runtime().stats().number("timerCongestNum"))
                     .isEqualTo(2);
         }
     }

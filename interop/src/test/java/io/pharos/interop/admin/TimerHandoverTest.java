@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.message.QueueCursor;
@@ -51,7 +51,7 @@ class TimerHandoverTest {
             apache.awaitRegistered(nameServer);
             pharos.awaitRegistered(nameServer);
             try (AdminClient client = Fixtures.client(nameServer)) {
-                handOver(new Discovery(client).broker("old"), new Discovery(client).broker("new"));
+                handOver(Roster.read(client).broker("old"), Roster.read(client).broker("new"));
             }
         }
     }

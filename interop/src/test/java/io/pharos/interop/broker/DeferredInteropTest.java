@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.BrokerRuntime;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
@@ -65,7 +65,7 @@ class DeferredInteropTest {
         client(broker).putTopic(new TopicConfig(topic, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
         broker.awaiting("route of " + topic)
                 .ignoreExceptions()
-                .until(() -> !new Discovery(admin)
+                .until(() -> !new TopicRoutes(admin)
                         .writableBrokers(server.address(), topic)
                         .isEmpty());
     }

@@ -3,7 +3,7 @@ package io.pharos.interop.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -62,7 +62,7 @@ class GroupQuotaToolsTest {
                 .contains("bytes per 5 s");
         try (AdminClient client = new AdminClient(
                 new AdminConfig(List.of(server.address()), Duration.ofMinutes(1), null, null), Clock.system())) {
-            new Discovery(client)
+            Roster.read(client)
                     .broker("broker-a")
                     .call(new SetQuota(new Quota(QuotaSubject.group("slow"), Map.of(Limit.MESSAGES_OUT, 15L))));
         }

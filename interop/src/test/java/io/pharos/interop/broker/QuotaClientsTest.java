@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -48,7 +48,7 @@ class QuotaClientsTest {
                     .awaitRegistered(server);
             try (AdminClient admin = new AdminClient(
                     new AdminConfig(List.of(server.address()), Duration.ofMinutes(1), null, null), Clock.system())) {
-                BrokerClient broker = new Discovery(admin).broker("broker-a");
+                BrokerClient broker = Roster.read(admin).broker("broker-a");
                 broker.putTopic(new TopicConfig(TOPIC, 2, 2, 6, 0, false, "SINGLE_TAG", Map.of()));
                 broker.putGroup(GroupConfig.of("popping"));
                 broker.call(new SetRequestMode(TOPIC, "popping", true, 8));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -65,7 +65,7 @@ class ApacheStarterMoveTest {
                     .putTopic(new TopicConfig(TOPIC, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
             broker.awaiting("the route")
                     .ignoreExceptions()
-                    .until(() -> !new Discovery(admin)
+                    .until(() -> !new TopicRoutes(admin)
                             .writableBrokers(server.address(), TOPIC)
                             .isEmpty());
         }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.TopicDescription;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -180,7 +180,7 @@ class SpringExampleTest {
     private static void awaitDecisions() {
         try (AdminClient admin =
                 new AdminClient(new AdminConfig(List.of(PHAROS.nameServer()), TIMEOUT, null, null), Clock.system())) {
-            BrokerClient broker = new Discovery(admin).broker("broker-a");
+            BrokerClient broker = Roster.read(admin).broker("broker-a");
             await("a decision on every transaction")
                     .until(() -> broker.runtime().stats().number("pharosOpenTransactions") == 0);
         }

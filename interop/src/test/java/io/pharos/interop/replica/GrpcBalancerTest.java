@@ -2,9 +2,9 @@ package io.pharos.interop.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -129,7 +129,7 @@ class GrpcBalancerTest {
         awaitDeliveries();
         change.run();
         Inspector.eventually("the new route")
-                .until(() -> new Discovery(inspector.client)
+                .until(() -> new TopicRoutes(inspector.client)
                                 .writableBrokers(nameServer, FIFO)
                                 .size()
                         == writableGroups);

@@ -8,7 +8,6 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Roster;
@@ -148,7 +147,7 @@ final class Inspector implements AutoCloseable {
 
     /** The master's address according to the name servers. */
     String routedMaster() {
-        return new Discovery(client).broker(GROUP).ref().address();
+        return Roster.read(client).broker(GROUP).ref().address();
     }
 
     /** The members according to the controllers' leader. */

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.interop.peer.ChildJvm;
@@ -245,7 +245,7 @@ class StandaloneClusterTest {
                     Inspector.eventually(command)
                             .untilAsserted(() -> assertThat(output(broker)).contains(step.expected));
                     Inspector.eventually("its registration")
-                            .until(() -> new Discovery(inspector.client).broker("broker-b") != null);
+                            .until(() -> Roster.read(inspector.client).broker("broker-b") != null);
                 } else if (command.startsWith("export ")) {
                     exports.merge(step.terminal, command + "; ", String::concat);
                 } else {

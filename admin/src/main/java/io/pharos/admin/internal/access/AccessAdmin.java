@@ -2,9 +2,11 @@ package io.pharos.admin.internal.access;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
-import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
@@ -24,6 +26,7 @@ import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.roster.Subject;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +53,6 @@ public final class AccessAdmin {
     private static final int MAX_NAMES = 10;
 
     private final AdminClient client;
-    private final Discovery discovery;
 
     /**
      * A user as some groups have it. A user on which groups differ has several of these.
@@ -95,7 +97,6 @@ public final class AccessAdmin {
 
     public AccessAdmin(AdminClient client) {
         this.client = client;
-        discovery = new Discovery(client);
     }
 
     /** A random secret of 32 characters. */
@@ -107,7 +108,7 @@ public final class AccessAdmin {
 
     /** By name. */
     public Partial<List<User>> users(Scope scope) {
-        return discovery.query(scope, broker -> BrokerUsers.of(broker).list()).map(byBroker -> {
+        return Survey.of(client, scope, broker -> BrokerUsers.of(broker).list()).map(byBroker -> {
             Map<List<Object>, User> merged = new LinkedHashMap<>();
             byBroker.forEach((broker, users) -> users.forEach(details -> {
                 User user = view(details, List.of(broker.name()));
@@ -140,70 +141,91 @@ public final class AccessAdmin {
     /** Succeeds too where the user exists with this secret, so that it can be repeated after a partial failure. */
     public List<Outcome> create(Scope scope, String name, String secret, boolean superUser) {
         UserDetails user = new UserDetails(new UserInfo(name, secret, superUser, true), List.of());
-        return onAll(scope, broker -> switch (BrokerUsers.of(broker).add(user)) {
-            case CREATED -> "created";
-            case UNCHANGED -> "exists already";
-            case DIFFERENT ->
-                throw AdminException.rejected("user " + name + " exists with another secret or with rights; see"
-                        + " 'pharos user rotate' and 'pharos user update'");
-        });
+        return onAll(
+                scope,
+                broker -> Step.of(() -> switch (BrokerUsers.of(broker).add(user)) {
+                            case CREATED -> "created";
+                            case UNCHANGED -> "exists already";
+                            case DIFFERENT ->
+                                throw AdminException.rejected(
+                                        "user " + name + " exists with another secret or with rights; see"
+                                                + " 'pharos user rotate' and 'pharos user update'");
+                        })
+                        .verifiedBy(() -> find(broker, name).isPresent()));
     }
 
     /** A null argument leaves that setting as it is. */
     public List<Outcome> update(Scope scope, String name, @Nullable Boolean superUser, @Nullable Boolean enabled) {
-        return call(
-                scope,
-                UserRequest.of(UserRequest.Kind.UPDATE, new UserInfo(name, null, superUser, enabled)),
-                "updated");
+        Request request = UserRequest.of(UserRequest.Kind.UPDATE, new UserInfo(name, null, superUser, enabled));
+        return change(
+                select(scope),
+                name,
+                (broker, ref) -> Step.call(broker, request, "updated")
+                        .verifiedBy(() -> find(broker, name)
+                                .filter(user -> (superUser == null || superUser == user.isSuper())
+                                        && (enabled == null || enabled == user.isEnabled()))
+                                .isPresent()));
     }
 
     /** The previous secret stays valid for the overlap. */
     public List<Outcome> rotate(Scope scope, String name, String secret, Duration overlap) {
-        return call(scope, new RotateSecret(name, secret, overlap.toMillis()), "secret set");
+        return change(
+                select(scope),
+                name,
+                (broker, ref) -> Step.call(broker, new RotateSecret(name, secret, overlap.toMillis()), "secret set"));
     }
 
     public List<Outcome> delete(Scope scope, String name) {
-        Partial<Map<BrokerClient, Boolean>> found = discovery.query(
-                scope,
-                broker -> broker.call(UserRequest.of(UserRequest.Kind.GET, name))
-                        .body()
-                        .hasRemaining());
+        Survey<Boolean> found =
+                Survey.of(client, scope, broker -> find(broker, name).isPresent());
         if (!found.value().containsValue(true)) {
             found.requireComplete();
             throw AdminException.notFound(
                     "user", name, List.of(), "see 'pharos user list'; accounts in files are removed there");
         }
-        return apply(scope, found, (broker, exists) -> {
-            broker.call(UserRequest.of(UserRequest.Kind.DELETE, name));
-            return exists ? "deleted" : "does not exist";
-        });
+        return change(
+                found,
+                name,
+                (broker, exists) -> Step.call(
+                                broker,
+                                UserRequest.of(UserRequest.Kind.DELETE, name),
+                                exists ? "deleted" : "does not exist")
+                        .verifiedBy(() -> find(broker, name).isEmpty()));
     }
 
     /** An entry adds its actions to an existing one with the same decision and addresses, and replaces any other. */
     public List<Outcome> put(Scope scope, String user, List<AclEntry> entries) {
-        return change(scope, broker -> {
-            if (entries.stream().anyMatch(entry -> !entry.allow()) && isSuper(broker, user)) {
-                throw AdminException.rejected(
-                        user + " is a super user, whom no entry restricts; first run 'pharos user update --normal'");
-            }
-            List<AclEntry> existing = BrokerUsers.of(broker).entries(user);
-            List<AclEntry> merged = new ArrayList<>();
-            List<String> details = new ArrayList<>();
-            for (AclEntry entry : entries) {
-                AclEntry old = find(existing, entry.policy(), entry.resource());
-                boolean adds = old != null && addsTo(old, entry);
-                AclEntry next = old != null && adds ? union(old, entry) : entry;
-                merged.add(next);
-                details.add(next + (old == null || adds ? "" : ", instead of " + old));
-            }
-            broker.call(new PutAcl(false, new Acl(user, merged)));
-            return String.join("; ", details);
-        });
+        return change(
+                select(scope),
+                user,
+                (broker, ref) -> Step.of(() -> {
+                            if (entries.stream().anyMatch(entry -> !entry.allow())
+                                    && find(broker, user)
+                                            .filter(UserInfo::isSuper)
+                                            .isPresent()) {
+                                throw AdminException.rejected(
+                                        user
+                                                + " is a super user, whom no entry restricts; first run 'pharos user update --normal'");
+                            }
+                            List<AclEntry> existing = BrokerUsers.of(broker).entries(user);
+                            List<AclEntry> merged = new ArrayList<>();
+                            List<String> details = new ArrayList<>();
+                            for (AclEntry entry : entries) {
+                                AclEntry old = find(existing, entry.policy(), entry.resource());
+                                boolean adds = old != null && addsTo(old, entry);
+                                AclEntry next = old != null && adds ? union(old, entry) : entry;
+                                merged.add(next);
+                                details.add(next + (old == null || adds ? "" : ", instead of " + old));
+                            }
+                            broker.call(new PutAcl(false, new Acl(user, merged)));
+                            return String.join("; ", details);
+                        })
+                        .verifiedBy(() -> hasAll(BrokerUsers.of(broker).entries(user), entries)));
     }
 
     /** The entries that {@link #put} would replace on any group. */
     public List<AclEntry> replacedBy(Scope scope, String user, List<AclEntry> entries) {
-        return discovery.query(scope, broker -> BrokerUsers.of(broker).entries(user)).value().values().stream()
+        return Survey.of(client, scope, broker -> BrokerUsers.of(broker).entries(user)).value().values().stream()
                 .flatMap(existing -> entries.stream()
                         .flatMap(entry -> Stream.ofNullable(find(existing, entry.policy(), entry.resource()))
                                 .filter(old -> !addsTo(old, entry))))
@@ -215,16 +237,22 @@ public final class AccessAdmin {
         return old.allow() == added.allow() && Set.copyOf(old.sourceIps()).equals(Set.copyOf(added.sourceIps()));
     }
 
-    private static boolean isSuper(BrokerClient broker, String user) {
-        return broker.read(
-                UserRequest.of(UserRequest.Kind.GET, user),
-                body -> body.hasRemaining() && UserInfo.decode(body).isSuper());
+    private static boolean hasAll(List<AclEntry> stored, List<AclEntry> entries) {
+        return entries.stream()
+                .allMatch(entry -> Stream.ofNullable(find(stored, entry.policy(), entry.resource()))
+                        .anyMatch(found -> found.allow() == entry.allow()));
     }
 
     private static AclEntry union(AclEntry old, AclEntry added) {
         Set<AclAction> actions = new HashSet<>(old.actions());
         actions.addAll(added.actions());
         return new AclEntry(old.policy(), old.resource(), actions, old.sourceIps(), old.allow());
+    }
+
+    private static Optional<UserInfo> find(BrokerClient broker, String user) {
+        return broker.read(
+                UserRequest.of(UserRequest.Kind.GET, user),
+                body -> body.hasRemaining() ? Optional.of(UserInfo.decode(body)) : Optional.empty());
     }
 
     private static @Nullable AclEntry find(List<AclEntry> entries, AclEntry.Policy policy, AclResource resource) {
@@ -236,8 +264,10 @@ public final class AccessAdmin {
 
     /** Removes a user's entry for a resource. Throws if no group has it, because a wider entry would go on allowing. */
     public List<Outcome> revoke(Scope scope, String user, AclEntry.Policy policy, AclResource resource) {
-        Partial<Map<BrokerClient, Optional<AclEntry>>> found = discovery.query(
-                scope, broker -> Optional.ofNullable(find(BrokerUsers.of(broker).entries(user), policy, resource)));
+        Survey<Optional<AclEntry>> found = Survey.of(
+                client,
+                scope,
+                broker -> Optional.ofNullable(find(BrokerUsers.of(broker).entries(user), policy, resource)));
         if (found.value().values().stream().allMatch(Optional::isEmpty)) {
             found.requireComplete();
             throw new AdminException(
@@ -245,15 +275,19 @@ public final class AccessAdmin {
                     user + " has no " + policy.toString().toLowerCase(Locale.ROOT) + " entry for " + resource
                             + "; see 'pharos acl list', or restrict a wider entry with 'pharos acl deny'");
         }
-        return apply(scope, found, (broker, entry) -> {
-            broker.call(new DeleteAcl(user, policy, resource));
-            return entry.map(removed -> "removed " + removed).orElse("had no such entry");
-        });
+        return change(
+                found,
+                user,
+                (broker, entry) -> Step.call(
+                                broker,
+                                new DeleteAcl(user, policy, resource),
+                                entry.map(removed -> "removed " + removed).orElse("had no such entry"))
+                        .verifiedBy(() -> find(BrokerUsers.of(broker).entries(user), policy, resource) == null));
     }
 
     public Partial<List<Decision>> check(Scope scope, CheckAccess question) {
-        return discovery
-                .query(
+        return Survey.of(
+                        client,
                         scope,
                         broker -> AdminClient.decode(
                                 broker.name(), broker.call(question).ext(), CheckAccess.Answer::from))
@@ -267,7 +301,7 @@ public final class AccessAdmin {
 
     /** The most recent first. Slaves are asked too, because they serve consumers and relay sends. */
     public Partial<List<Denial>> denials(Scope scope) {
-        Partial<Map<BrokerClient, BrokerRef>> groups = discovery.query(scope, BrokerClient::ref);
+        Survey<BrokerRef> groups = Survey.of(client, scope, BrokerClient::ref);
         List<String> replicas = groups.value().values().stream()
                 .flatMap(group -> Stream.concat(Stream.ofNullable(group.master()), group.slaves().stream()))
                 .toList();
@@ -310,20 +344,23 @@ public final class AccessAdmin {
 
     /** Creates the users that a group lacks. It fails for users that exist otherwise, and leaves those as they are. */
     public List<Outcome> addAll(Scope scope, List<UserDetails> users) {
-        return onAll(scope, broker -> {
-            Map<BrokerUsers.Added, List<String>> results = addAll(BrokerUsers.of(broker), users, false);
-            String done =
-                    results.getOrDefault(BrokerUsers.Added.CREATED, List.of()).size() + " created, "
-                            + results.getOrDefault(BrokerUsers.Added.UNCHANGED, List.of())
-                                    .size() + " unchanged";
-            List<String> different = results.get(BrokerUsers.Added.DIFFERENT);
-            if (different != null) {
-                throw AdminException.rejected(
-                        done + "; these keep their own secrets and rights, delete them to import them: "
-                                + Examples.of(different, MAX_NAMES));
-            }
-            return done;
-        });
+        return onAll(
+                scope,
+                broker -> Step.of(() -> {
+                            Map<BrokerUsers.Added, List<String>> results = addAll(BrokerUsers.of(broker), users, false);
+                            String done = results.getOrDefault(BrokerUsers.Added.CREATED, List.of())
+                                            .size() + " created, "
+                                    + results.getOrDefault(BrokerUsers.Added.UNCHANGED, List.of())
+                                            .size() + " unchanged";
+                            List<String> different = results.get(BrokerUsers.Added.DIFFERENT);
+                            if (different != null) {
+                                throw AdminException.rejected(
+                                        done + "; these keep their own secrets and rights, delete them to import them: "
+                                                + Examples.of(different, MAX_NAMES));
+                            }
+                            return done;
+                        })
+                        .verifiedBy(() -> BrokerUsers.of(broker).hasAll(users)));
     }
 
     /** The names of the users by outcome. See {@link AddUser} for {@code replacesConfigured}. */
@@ -337,33 +374,20 @@ public final class AccessAdmin {
         return results;
     }
 
-    private List<Outcome> call(Scope scope, Request request, String done) {
-        return change(scope, broker -> {
-            broker.call(request);
-            return done;
-        });
+    private Survey<BrokerRef> select(Scope scope) {
+        Survey<BrokerRef> groups = Survey.of(client, scope, BrokerClient::ref);
+        groups.requireOneCluster();
+        return groups;
     }
 
-    private List<Outcome> onAll(Scope scope, Function<BrokerClient, String> change) {
-        Partial<Map<BrokerClient, String>> groups = discovery.query(scope, BrokerClient::name);
-        scope.requireOneCluster(groups);
-        return discovery.change(groups, (broker, name) -> change.apply(broker));
+    private List<Outcome> onAll(Scope scope, Function<BrokerClient, Step> creation) {
+        return ChangeExecutor.run(
+                ChangePlan.of(ChangePlan.Kind.ADDITIVE, select(scope), (broker, ref) -> creation.apply(broker)));
     }
 
-    private List<Outcome> change(Scope scope, Function<BrokerClient, String> change) {
-        return recorded(scope, onAll(scope, change));
-    }
-
-    private <T> List<Outcome> apply(
-            Scope scope, Partial<Map<BrokerClient, T>> groups, BiFunction<BrokerClient, T, String> change) {
-        return recorded(scope, discovery.change(groups, change));
-    }
-
-    /** A retired group would keep a revoked right or secret, so its store must not return unnoticed. */
-    private List<Outcome> recorded(Scope scope, List<Outcome> outcomes) {
-        if (outcomes.stream().anyMatch(Outcome::ok)) {
-            Roster.read(client).markOutdated(scope, outcomes);
-        }
-        return outcomes;
+    /** Even a grant can take a right away, because it may replace an entry or hide a wider one. */
+    private static <T> List<Outcome> change(Survey<T> groups, String user, BiFunction<BrokerClient, T, Step> step) {
+        return ChangeExecutor.run(
+                ChangePlan.of(ChangePlan.Kind.REVOKING, groups, step).changing(Subject.Type.USER.of(user)));
     }
 }

@@ -54,6 +54,14 @@ public record BrokerUsers(AdminClient client, String address) {
                 .toList();
     }
 
+    /** Whether each of these names can sign. */
+    public boolean hasAll(List<UserDetails> users) {
+        return list().stream()
+                .map(UserDetails::name)
+                .collect(Collectors.toSet())
+                .containsAll(users.stream().map(UserDetails::name).toList());
+    }
+
     /** The users that another broker can be given. A Pharos broker encrypts their secrets. */
     public List<UserDetails> export() {
         boolean any = read(false).stream().anyMatch(BrokerUsers::isUser);

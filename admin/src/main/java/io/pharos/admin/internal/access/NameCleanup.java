@@ -1,13 +1,15 @@
 package io.pharos.admin.internal.access;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
-import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.AclEntry;
@@ -19,20 +21,19 @@ import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.route.Names;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Removes what a later topic or group would inherit from a deleted one: the entries that allow its name, and its quota. */
 public final class NameCleanup {
-    private final Discovery discovery;
+    private final AdminClient client;
     private final Scope scope;
     private final Set<AclResource> resources;
     private final @Nullable QuotaSubject quota;
 
     private NameCleanup(
             AdminClient client, @Nullable String cluster, Set<AclResource> resources, @Nullable QuotaSubject quota) {
-        discovery = new Discovery(client);
+        this.client = client;
         scope = new Scope(cluster, List.of());
         this.resources = resources;
         this.quota = quota;
@@ -68,13 +69,10 @@ public final class NameCleanup {
     public List<Outcome> after(List<Outcome> deletion) {
         List<Outcome> outcomes = new ArrayList<>(deletion);
         if (deletion.stream().allMatch(Outcome::ok)) {
-            Partial<Map<BrokerClient, List<String>>> removed = discovery.query(scope, this::remove);
-            removed.value().forEach((broker, details) -> {
-                if (!details.isEmpty()) {
-                    outcomes.add(new Outcome(broker.name(), true, String.join("; ", details)));
-                }
-            });
-            outcomes.addAll(removed.failures());
+            outcomes.addAll(ChangeExecutor.run(ChangePlan.of(
+                    ChangePlan.Kind.ADDITIVE,
+                    Survey.of(client, scope, BrokerClient::ref),
+                    (broker, ref) -> Step.of(() -> String.join("; ", remove(broker))))));
         }
         return outcomes;
     }

@@ -55,7 +55,12 @@ public record ClusterSnapshot(
 
     /** Queries every server, also those that are not registered, to learn why. */
     public static ClusterSnapshot read(AdminClient client) {
-        return read(Roster.read(client), true);
+        return read(client, client.nameServers(), true);
+    }
+
+    /** As {@link #read(Roster, boolean)}, for the members that these name servers know. */
+    public static ClusterSnapshot read(AdminClient client, List<String> nameServers, boolean searchAbsent) {
+        return read(Roster.read(client, nameServers), searchAbsent);
     }
 
     /** A caller that polls need not {@code searchAbsent}, which costs a timeout for each host that is down. */
@@ -121,7 +126,7 @@ public record ClusterSnapshot(
         Command response = roster.client().call(address, new ListFences(), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
         boolean isPharos = response.code() == ResponseCode.SUCCESS;
         List<FenceAdmin.Fence> fences = isPharos ? FenceAdmin.decode(address, response.body()) : List.of();
-        Set<String> readOnly = new TreeSet<>(new Discovery(roster.client()).readOnlyBrokers(address));
+        Set<String> readOnly = new TreeSet<>(new TopicRoutes(roster.client()).readOnlyBrokers(address));
         fences.stream()
                 .filter(fence -> fence.topic() == null)
                 .forEach(fence -> readOnly.add(String.valueOf(fence.broker())));

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.namesrv.GetNamesrvConfig;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import java.util.ArrayList;
@@ -13,22 +14,22 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads and changes the configuration of running servers. */
 public final class ConfigAdmin {
     private static final String NAME_SERVERS_KEY = "namesrvAddr";
 
     private final AdminClient client;
-    private final Discovery discovery;
 
     public ConfigAdmin(AdminClient client) {
         this.client = client;
-        this.discovery = new Discovery(client);
     }
 
     /** The values of these keys on brokers; all values if {@code keys} is empty. */
     public Partial<List<KeyValues>> ofBrokers(Scope scope, Collection<String> keys) {
-        return select(discovery.query(scope, BrokerClient::config), keys);
+        return select(Survey.of(client, scope, BrokerClient::config).partial(), keys);
     }
 
     /** The same on name servers. */
@@ -37,14 +38,21 @@ public final class ConfigAdmin {
     }
 
     public List<Outcome> setOnBrokers(Scope scope, Map<String, String> changes) {
-        Partial<Map<BrokerClient, KeyValues>> current = discovery.query(scope, BrokerClient::config);
-        scope.requireOneCluster(current);
-        return discovery.change(current, (broker, before) -> {
-            requireKnown(changes.keySet(), before.values().keySet());
-            broker.updateConfig(changes);
-            setNameServersOnSlaves(broker, changes);
-            return verify(changes, before, broker.config()) + unreplicated(broker);
-        });
+        Survey<KeyValues> current = Survey.of(client, scope, BrokerClient::config);
+        current.requireOneCluster();
+        ChangePlan plan = ChangePlan.of(
+                ChangePlan.Kind.ADDITIVE,
+                current,
+                (broker, before) -> Step.of(() -> {
+                    requireKnown(changes.keySet(), before.values().keySet());
+                    broker.updateConfig(changes);
+                    setNameServersOnSlaves(broker, changes);
+                    return verify(changes, before, broker.config()) + unreplicated(broker);
+                }));
+        for (String key : changes.keySet()) {
+            plan = plan.changing(Subject.Type.SETTING.of(key));
+        }
+        return ChangeExecutor.run(plan);
     }
 
     private static String unreplicated(BrokerClient broker) {
@@ -65,12 +73,14 @@ public final class ConfigAdmin {
     }
 
     public List<Outcome> setOnNameServers(Map<String, String> changes) {
-        return client.apply(client.nameServers(), address -> {
-            KeyValues before = nameServerConfig(address);
-            requireKnown(changes.keySet(), before.values().keySet());
-            client.call(address, new UpdateNamesrvConfig(KeyValues.encode(changes)));
-            return verify(changes, before, nameServerConfig(address));
-        });
+        return ChangeExecutor.run(ChangePlan.onNameServers(
+                client,
+                address -> Step.of(() -> {
+                    KeyValues before = nameServerConfig(address);
+                    requireKnown(changes.keySet(), before.values().keySet());
+                    client.call(address, new UpdateNamesrvConfig(KeyValues.encode(changes)));
+                    return verify(changes, before, nameServerConfig(address));
+                })));
     }
 
     public KeyValues nameServerConfig(String address) {
@@ -113,5 +123,18 @@ public final class ConfigAdmin {
                 throw AdminException.notFound("key", key, known, "see 'pharos config get'");
             }
         }
+    }
+
+    /** Compares counts, because the broker may know the same name servers by other addresses. */
+    public static Optional<String> missingNameServers(AdminClient client, KeyValues brokerConfig) {
+        String configured = brokerConfig.values().getOrDefault("namesrvAddr", "");
+        long count = Stream.of(configured.split(";", -1))
+                .filter(address -> !address.isBlank())
+                .distinct()
+                .count();
+        return count > client.nameServers().size()
+                ? Optional.of("the broker registers with " + count + " name servers (" + configured
+                        + "); give all of them with -n")
+                : Optional.empty();
     }
 }

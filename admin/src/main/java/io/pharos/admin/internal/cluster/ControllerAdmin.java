@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class ControllerAdmin {
 
     private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration ROUTE_POLL = Duration.ofMillis(50);
 
     private final AdminClient client;
 
@@ -183,7 +183,7 @@ public final class ControllerAdmin {
     public List<String> controllersOf(String broker) {
         BrokerRef ref;
         try {
-            ref = new Discovery(client).broker(broker).ref();
+            ref = Survey.one(client, broker).ref();
         } catch (AdminException unregistered) {
             List<String> controllers = inNameServers();
             if (controllers.isEmpty() || group(leader(controllers), broker).isEmpty()) {
@@ -271,10 +271,10 @@ public final class ControllerAdmin {
     }
 
     /** Makes the controller forget a replica that is down and not in the sync state set. */
-    public void remove(List<String> controllers, String broker, long replica) {
+    public void remove(Roster members, List<String> controllers, String broker, long replica) {
         client.call(leader(controllers), new RemoveReplicas(broker, List.of(replica)));
         try {
-            Roster.read(client).change(new ChangeBrokerRoster(broker, null, replica));
+            members.change(new ChangeBrokerRoster(broker, null, replica));
         } catch (AdminException unchanged) {
             // The replica is removed. Its record only shows while the controllers have no leader.
         }
@@ -316,18 +316,9 @@ public final class ControllerAdmin {
     }
 
     /** Waits briefly until a name server routes to the new master. Returns whether one does. */
-    public boolean awaitRoute(Elected elected) throws InterruptedException {
-        long start = client.clock().monotonicNanos();
-        while (new Discovery(client)
-                .views().value().values().stream()
-                        .map(view -> view.brokers().get(elected.broker()))
-                        .noneMatch(data -> data != null
-                                && elected.address().equals(data.addresses().get(0L)))) {
-            if (client.clock().monotonicNanos() - start > ROUTE_TIMEOUT.toNanos()) {
-                return false;
-            }
-            Thread.sleep(ROUTE_POLL.toMillis());
-        }
-        return true;
+    public boolean awaitRoute(Elected elected) {
+        Predicate<Roster> isRouted = roster -> roster.addressesOf(elected.broker()).values().stream()
+                .anyMatch(addresses -> elected.address().equals(addresses.get(0L)));
+        return isRouted.test(Roster.await(client, ROUTE_TIMEOUT, isRouted));
     }
 }

@@ -75,21 +75,24 @@ public final class FenceAdmin {
         if (problem != null) {
             throw AdminException.invalid(problem);
         }
-        String name =
-                broker == null ? null : new Discovery(client).broker(broker).name();
+        String name = broker == null ? null : nameOf(broker);
         Long expires = lifetime == null ? null : client.clock().wallMillis() + lifetime.toMillis();
-        return client.apply(client.nameServers(), address -> {
-            if (client.call(address, new SetFence(null, name, topic, reason, expires), UNSUPPORTED)
-                            .code()
-                    != UNSUPPORTED) {
-                return "fence set";
-            }
-            if (name == null || topic != null || expires != null) {
-                throw unsupported();
-            }
-            client.call(address, new WipeWritePermission(name));
-            return "write permission wiped; Apache RocketMQ's name server forgets this when the broker's topics change";
-        });
+        return ChangeExecutor.run(ChangePlan.onNameServers(
+                client,
+                address -> Step.of(() -> {
+                            if (client.call(address, new SetFence(null, name, topic, reason, expires), UNSUPPORTED)
+                                            .code()
+                                    != UNSUPPORTED) {
+                                return "fence set";
+                            }
+                            if (name == null || topic != null || expires != null) {
+                                throw unsupported();
+                            }
+                            client.call(address, new WipeWritePermission(name));
+                            return "write permission wiped; Apache RocketMQ's name server forgets this when the broker's topics change";
+                        })
+                        .verifiedBy(() -> mayHave(address, name, topic)
+                                || (expires != null && expires <= client.clock().wallMillis()))));
     }
 
     /** Lifts a fence. Throws if no name server has it. */
@@ -101,7 +104,10 @@ public final class FenceAdmin {
             present.requireComplete();
             throw new AdminException(AdminException.Kind.NOT_FOUND, "there is no such fence; see 'pharos fence list'");
         }
-        return client.apply(client.nameServers(), address -> liftAt(address, broker, topic));
+        return ChangeExecutor.run(ChangePlan.onNameServers(
+                client,
+                address ->
+                        Step.of(() -> liftAt(address, broker, topic)).verifiedBy(() -> !has(address, broker, topic))));
     }
 
     private String liftAt(String address, @Nullable String broker, @Nullable String topic) {
@@ -121,10 +127,17 @@ public final class FenceAdmin {
         if (broker == null || topic != null) {
             throw unsupported();
         }
-        client.call(
-                address,
-                new AddWritePermission(new Discovery(client).broker(broker).name()));
+        client.call(address, new AddWritePermission(nameOf(broker)));
         return "write permission added to all topics of the broker";
+    }
+
+    private String nameOf(String nameOrAddress) {
+        return Survey.one(client, nameOrAddress).name();
+    }
+
+    /** Whether a name server has a fence. */
+    public boolean has(String address, @Nullable String broker, @Nullable String topic) {
+        return fencesOf(address).orElse(List.of()).stream().anyMatch(fence -> fence.isOn(broker, topic));
     }
 
     private boolean mayHave(String address, @Nullable String broker, @Nullable String topic) {

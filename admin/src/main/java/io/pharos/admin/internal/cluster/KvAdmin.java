@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,25 +60,34 @@ public final class KvAdmin {
 
     public List<Outcome> put(String namespace, String key, String value) {
         checkNotBlank(namespace, key);
-        return sendToAll(new PutKvConfig(namespace, key, value), "stored");
+        return sendToAll(
+                new PutKvConfig(namespace, key, value),
+                "stored",
+                address -> value.equals(table(address, namespace).get(key)));
     }
 
     public List<Outcome> delete(String namespace, String key) {
         checkNotBlank(namespace, key);
-        return sendToAll(new DeleteKvConfig(namespace, key), "deleted");
+        return sendToAll(
+                new DeleteKvConfig(namespace, key),
+                "deleted",
+                address -> !table(address, namespace).containsKey(key));
     }
 
-    private Map<String, String> table(String address, String namespace) {
+    Map<String, String> table(String address, String namespace) {
         return client.find(address, new GetKvListByNamespace(namespace), ResponseCode.QUERY_NOT_FOUND, KvTable::decode)
                 .map(KvTable::table)
                 .orElseGet(TreeMap::new);
     }
 
-    private List<Outcome> sendToAll(Request request, String done) {
-        return client.apply(client.nameServers(), address -> {
-            client.call(address, request);
-            return done;
-        });
+    private List<Outcome> sendToAll(Request request, String done, Predicate<String> effect) {
+        return ChangeExecutor.run(ChangePlan.onNameServers(
+                client,
+                address -> Step.of(() -> {
+                            client.call(address, request);
+                            return done;
+                        })
+                        .verifiedBy(() -> effect.test(address))));
     }
 
     private static void checkNotBlank(String... names) {

@@ -1,5 +1,7 @@
 package io.pharos.admin.internal.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -13,6 +15,7 @@ import io.pharos.protocol.internal.roster.RosterEntry.State;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.ClusterInfo;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,14 +33,14 @@ import java.util.stream.Stream;
  *
  * @param views the registered brokers of each name server that responds
  * @param unreachable the other name servers
- * @param nameServers those that keep a roster; none of Apache RocketMQ or of Pharos 1.0 does
+ * @param rosters by the name servers that keep one; none of Apache RocketMQ or of Pharos 1.0 does
  * @param registrations by group, preferably from a name server that lists its master
  */
 public record Roster(
         AdminClient client,
         Map<String, ClusterInfo> views,
         List<Outcome> unreachable,
-        List<String> nameServers,
+        Map<String, BrokerRoster> rosters,
         SortedMap<String, BrokerData> registrations,
         SortedMap<String, RosterEntry> groups,
         List<BrokerRoster.Duplicate> duplicates) {
@@ -59,12 +63,18 @@ public record Roster(
         return of(client, views, rosters);
     }
 
-    static Partial<Map<String, ClusterInfo>> views(AdminClient client, List<String> addresses) {
+    /** Reads the members until they meet a condition, and returns the last reading. */
+    public static Roster await(AdminClient client, Duration timeout, Predicate<Roster> condition) {
+        return client.poller().until(timeout, () -> read(client), condition);
+    }
+
+    private static Partial<Map<String, ClusterInfo>> views(AdminClient client, List<String> addresses) {
         return client.gather(
                 addresses, address -> client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode));
     }
 
-    static Roster of(AdminClient client, Partial<Map<String, ClusterInfo>> views, Map<String, BrokerRoster> rosters) {
+    private static Roster of(
+            AdminClient client, Partial<Map<String, ClusterInfo>> views, Map<String, BrokerRoster> rosters) {
         SortedMap<String, BrokerData> registrations = new TreeMap<>();
         views.value()
                 .values()
@@ -75,7 +85,7 @@ public record Roster(
                 client,
                 views.value(),
                 views.failures(),
-                List.copyOf(rosters.keySet()),
+                rosters,
                 registrations,
                 rosters.values().stream()
                         .flatMap(roster -> roster.groups().stream())
@@ -100,6 +110,21 @@ public record Roster(
         return requireResponse().registrations.values().stream()
                 .map(data -> new BrokerClient(client, BrokerRef.of(data)))
                 .toList();
+    }
+
+    /** The registered broker with this name or master address. */
+    public BrokerClient broker(String nameOrAddress) {
+        List<BrokerClient> brokers = brokers();
+        if (groups.containsKey(nameOrAddress) && !registrations.containsKey(nameOrAddress)) {
+            throw new AdminException(
+                    AdminException.Kind.NOT_FOUND,
+                    isMember(nameOrAddress)
+                            ? failure(requireNonNull(groups.get(nameOrAddress))).detail()
+                            : nameOrAddress
+                                    + " was drained or removed, and is not registered; to bring it back, start it and run 'pharos undrain "
+                                    + nameOrAddress + "'");
+        }
+        return Scope.named(brokers, nameOrAddress);
     }
 
     /** The groups of which any name server lists a replica now. */
@@ -135,13 +160,25 @@ public record Roster(
         return groups.containsKey(name) && !isMember(name);
     }
 
+    /** Whether a retired group has missed a change that takes rights or data away, so that the name servers refuse its store. */
+    public boolean isOutdated(String name) {
+        return find(name).filter(group -> group.state() == State.OUTDATED).isPresent();
+    }
+
     /** Whether the members are known, so that the other name servers are not needed to find them. */
     public boolean isKept() {
-        return !nameServers.isEmpty();
+        return !rosters.isEmpty();
     }
 
     public Optional<RosterEntry> find(String name) {
         return Optional.ofNullable(groups.get(name));
+    }
+
+    /** A group's entry on each name server. Without peers, they can differ for good. */
+    public Stream<RosterEntry> versionsOf(String name) {
+        return rosters.values().stream()
+                .flatMap(roster -> roster.groups().stream())
+                .filter(group -> group.name().equals(name));
     }
 
     /** Whether a group is expected to run. Without a record, every registered one is. */
@@ -151,56 +188,32 @@ public record Roster(
 
     /** The members of a scope that have no registered replica, except those that the caller has left out. */
     public List<RosterEntry> missing(Scope scope) {
-        return absent(scope, State.MEMBER)
-                .filter(group -> !client.leavesOut(group.name()))
+        return absent(scope)
+                .filter(group -> group.state() == State.MEMBER && !client.leavesOut(group.name()))
                 .toList();
     }
 
-    private Stream<RosterEntry> absent(Scope scope, State state) {
+    /** The members and the retired groups of a scope that have no registered replica. */
+    Stream<RosterEntry> absent(Scope scope) {
         return groups.values().stream()
-                .filter(group -> group.state() == state && !registrations.containsKey(group.name()))
+                .filter(group -> !registrations.containsKey(group.name()))
                 .filter(group -> scope.brokers().isEmpty()
                         && (scope.cluster() == null || scope.cluster().equals(group.cluster())));
     }
 
     /** A failure for each {@link #missing} member, because a command that misses one has not succeeded. */
     public List<Outcome> failures(Scope scope) {
-        return missing(scope).stream()
-                .map(group -> {
-                    Verdict down = Verdict.down(
-                            "last at " + String.join(", ", group.replicas().values()));
-                    return new Outcome(
-                            group.name(), false, group.name() + " " + down.reason() + "; " + remedy(group.name()));
-                })
-                .toList();
+        return missing(scope).stream().map(Roster::failure).toList();
+    }
+
+    private static Outcome failure(RosterEntry group) {
+        Verdict down =
+                Verdict.down("last at " + String.join(", ", group.replicas().values()));
+        return new Outcome(group.name(), false, group.name() + " " + down.reason() + "; " + remedy(group.name()));
     }
 
     static String remedy(String missing) {
         return "start its brokers, or go on without it: 'pharos broker remove " + missing + "'";
-    }
-
-    /**
-     * Records that the groups of a scope that are down miss a change that takes rights or data away. A retired one is outdated at
-     * once, and a member if it is {@linkplain #remove removed} before it returns.
-     */
-    public void markOutdated(Scope scope) {
-        Stream.concat(absent(scope, State.RETIRED), absent(scope, State.MEMBER))
-                .filter(group -> !group.missedChange())
-                .forEach(group -> markMissed(group.name()));
-    }
-
-    /** As {@link #markOutdated}, and also for the members with a dead replica on which the change has failed. */
-    public void markOutdated(Scope scope, List<Outcome> outcomes) {
-        markOutdated(scope);
-        outcomes.stream()
-                .filter(outcome -> !outcome.ok())
-                .map(Outcome::target)
-                .filter(name -> registrations.containsKey(name) && isMember(name) && lacksReplica(name))
-                .forEach(this::markMissed);
-    }
-
-    private void markMissed(String name) {
-        change(new ChangeBrokerRoster(name, null, null, true));
     }
 
     /** Takes a member that is down off the roster. Returns whether it has missed a change, so that its store must not return. */
@@ -216,10 +229,13 @@ public record Roster(
 
     /** One name server suffices, because readers and peers take the latest version. Throws if none has stored the change. */
     public void change(ChangeBrokerRoster change) {
-        List<Outcome> outcomes = client.apply(nameServers, address -> {
-            client.call(address, change);
-            return "";
-        });
+        List<Outcome> outcomes = ChangeExecutor.run(ChangePlan.onServers(
+                client,
+                rosters.keySet(),
+                address -> Step.of(() -> {
+                    client.call(address, change);
+                    return "changed";
+                })));
         if (isKept() && outcomes.stream().noneMatch(Outcome::ok)) {
             throw AdminException.rejected(
                     "the roster was not changed: " + outcomes.get(0).detail());

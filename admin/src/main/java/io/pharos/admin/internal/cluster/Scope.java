@@ -32,7 +32,7 @@ public record Scope(@Nullable String cluster, List<String> brokers) {
     }
 
     /** Rejects a change that would reach no broker, or several clusters without naming them. */
-    public void requireOneCluster(Partial<? extends Map<BrokerClient, ?>> selected) {
+    void requireOneCluster(Partial<? extends Map<BrokerClient, ?>> selected) {
         Set<String> clusters = clusters(selected.value().keySet());
         if (clusters.isEmpty()) {
             selected.requireComplete();

@@ -1,7 +1,7 @@
 package io.pharos.admin.internal.doctor;
 
-import io.pharos.admin.internal.access.AccessSettings;
 import io.pharos.admin.internal.access.BrokerUsers;
+import io.pharos.admin.internal.cluster.AccessSettings;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;

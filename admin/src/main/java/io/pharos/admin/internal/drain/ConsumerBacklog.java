@@ -1,11 +1,11 @@
 package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.group.GroupState;
 import io.pharos.admin.internal.message.DeadLetters;
@@ -55,9 +55,10 @@ final class ConsumerBacklog {
      * @param queues what must have been consumed, by topic
      * @param warnings receives what stays behind without blocking the drain
      */
-    List<Blocker> find(BrokerSnapshot snapshot, Map<String, List<QueueRange>> queues, List<String> warnings) {
+    List<Blocker> find(
+            Roster members, BrokerSnapshot snapshot, Map<String, List<QueueRange>> queues, List<String> warnings) {
         GroupState groups = snapshot.groups();
-        List<Blocker> blockers = new ArrayList<>(readPeers());
+        List<Blocker> blockers = new ArrayList<>(readPeers(members));
         Map<String, Set<String>> groupsByTopic = new HashMap<>();
         Stream.concat(
                         groups.subscriptions().stream(),
@@ -109,12 +110,11 @@ final class ConsumerBacklog {
         return blockers;
     }
 
-    private List<Blocker> readPeers() {
-        List<BrokerClient> peers = new Discovery(broker.client())
-                .brokers().value().stream()
-                        .filter(peer -> peer.ref().cluster().equals(broker.ref().cluster())
-                                && !peer.name().equals(broker.name()))
-                        .toList();
+    private List<Blocker> readPeers(Roster members) {
+        List<BrokerClient> peers = members.brokers().stream()
+                .filter(peer -> peer.ref().cluster().equals(broker.ref().cluster())
+                        && !peer.name().equals(broker.name()))
+                .toList();
         Partial<Map<BrokerClient, OffsetTable>> tables = broker.client().gather(peers, BrokerClient::offsets);
         tables.value()
                 .forEach((peer, table) -> subscriptionsByPeer.put(

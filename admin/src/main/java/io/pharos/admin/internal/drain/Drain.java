@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -99,7 +98,7 @@ public final class Drain {
         requireAllowed(DrainPlan.check(broker));
         DrainStatus status = poll(this::step, DrainStatus::safeToStop, deadline, progress);
         if (status.safeToStop()) {
-            Roster.read(broker.client()).set(broker.name(), RosterEntry.State.RETIRED);
+            members().set(broker.name(), RosterEntry.State.RETIRED);
         }
         return status;
     }
@@ -121,6 +120,10 @@ public final class Drain {
         return check(true);
     }
 
+    private Roster members() {
+        return Roster.read(broker.client());
+    }
+
     private DrainStatus poll(
             Supplier<DrainStatus> check, Predicate<DrainStatus> done, Duration deadline, Consumer<DrainStatus> progress)
             throws InterruptedException {
@@ -133,7 +136,7 @@ public final class Drain {
                 return status;
             }
             progress.accept(status);
-            TimeUnit.NANOSECONDS.sleep(Math.min(leftNanos, POLL_INTERVAL.toNanos()));
+            broker.client().poller().sleep(Duration.ofNanos(Math.min(leftNanos, POLL_INTERVAL.toNanos())));
         }
     }
 
@@ -144,14 +147,15 @@ public final class Drain {
         RouteSnapshot routes;
         List<String> candidates;
         try {
-            followMaster();
+            Roster members = members();
+            followMaster(members);
             snapshot = BrokerSnapshot.read(broker);
             routes = RouteSnapshot.read(broker, snapshot.topics().keySet());
-            candidates = snapshot.isReadOnly() ? stopWrite.writableCandidates(snapshot) : List.of();
-            blockers.addAll(findBlockers(snapshot, routes, warnings));
+            candidates = snapshot.isReadOnly() ? stopWrite.writableCandidates(members, snapshot) : List.of();
+            blockers.addAll(findBlockers(members, snapshot, routes, warnings));
             if (snapshot.runtime().supportsDrain()) {
-                blockers.addAll(
-                        GrpcEndpoints.find(broker, options.ignoredEndpoints(), act && snapshot.isReadOnly(), warnings));
+                blockers.addAll(GrpcEndpoints.find(
+                        members, broker, options.ignoredEndpoints(), act && snapshot.isReadOnly(), warnings));
             }
         } catch (AdminException failure) {
             previous = null;
@@ -197,13 +201,12 @@ public final class Drain {
     }
 
     /** After a failover, the state of the former master says nothing about the broker group. */
-    private void followMaster() {
-        List<BrokerRef> listed = new Discovery(broker.client())
-                .views().value().values().stream()
-                        .flatMap(view -> Stream.ofNullable(view.brokers().get(broker.name())))
-                        .map(BrokerRef::of)
-                        .filter(ref -> ref.master() != null)
-                        .toList();
+    private void followMaster(Roster members) {
+        List<BrokerRef> listed = members.views().values().stream()
+                .flatMap(view -> Stream.ofNullable(view.brokers().get(broker.name())))
+                .map(BrokerRef::of)
+                .filter(ref -> ref.master() != null)
+                .toList();
         // A name server that is cut off with the former master keeps listing it.
         for (BrokerRef candidate : listed) {
             if (votes(listed, candidate) > votes(listed, broker.ref())) {
@@ -220,7 +223,8 @@ public final class Drain {
                 .count();
     }
 
-    private List<Blocker> findBlockers(BrokerSnapshot snapshot, RouteSnapshot routes, List<String> warnings) {
+    private List<Blocker> findBlockers(
+            Roster members, BrokerSnapshot snapshot, RouteSnapshot routes, List<String> warnings) {
         BrokerSnapshot before = previous;
         previous = snapshot;
         NewMessages added = new NewMessages(Set.of(), false);
@@ -244,8 +248,8 @@ public final class Drain {
         if (snapshot.runtime().supportsDrain()) {
             retries.refresh();
         }
-        blockers.addAll(
-                backlog.find(snapshot, requireNonNullElse(cutoff, snapshot).queues(), warnings));
+        blockers.addAll(backlog.find(
+                members, snapshot, requireNonNullElse(cutoff, snapshot).queues(), warnings));
         if (blockers.isEmpty() && !(snapshot.indexed() && added.onlyDeliveries())) {
             blockers.add(Blocker.of(Kind.SETTLING, "final check", 0, "confirming that no more messages arrive"));
         }
@@ -275,7 +279,7 @@ public final class Drain {
         blockers.addAll(producers.lateProducers());
         if (!snapshot.runtime().supportsDrain()) {
             producers.remainingQuiet().ifPresent(blockers::add);
-            StopWrite.missingNameServers(broker.client(), snapshot.config())
+            ConfigAdmin.missingNameServers(broker.client(), snapshot.config())
                     .ifPresent(missing -> blockers.add(Blocker.unchecked("name servers", missing)));
         } else if (snapshot.isReadOnly()) {
             blockers.add(new Blocker(

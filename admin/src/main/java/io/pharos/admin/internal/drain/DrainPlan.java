@@ -2,6 +2,7 @@ package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
@@ -35,7 +36,7 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
         // They cannot be sent once writes have stopped. Each check of the drain has the warnings.
         SavedMessages.find(broker, config, new ArrayList<>())
                 .forEach(saved -> problems.add(saved.subject() + " " + saved.detail()));
-        StopWrite.missingNameServers(broker.client(), config)
+        ConfigAdmin.missingNameServers(broker.client(), config)
                 .ifPresent((broker.runtime().supportsDrain() ? warnings : problems)::add);
         List<String> ordered = topics.values().stream()
                 .filter(TopicAdmin::isOrdered)

@@ -1,11 +1,11 @@
 package io.pharos.admin.internal.drain;
 
-import io.pharos.admin.internal.access.AccessSettings;
+import io.pharos.admin.internal.cluster.AccessSettings;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -32,11 +32,11 @@ public record GroupAddition(
 
     /** Changes nothing. Throws unless every member responds, because one that is down may have the only offsets of a group. */
     public static GroupAddition plan(BrokerClient target) {
-        Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = new Discovery(target.client())
-                .query(new Scope(target.ref().cluster(), List.of()), BrokerClient::topics);
+        Survey<Map<String, TopicConfig>> tables =
+                Survey.of(target.client(), new Scope(target.ref().cluster(), List.of()), BrokerClient::topics);
         tables.requireComplete();
         Map<String, TopicConfig> own = target.topics();
-        Roster roster = Roster.read(target.client());
+        Roster roster = tables.members();
         List<BrokerClient> others = tables.value().keySet().stream()
                 .filter(broker -> !broker.name().equals(target.name()))
                 .toList();

@@ -1,7 +1,7 @@
 package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
@@ -29,16 +29,16 @@ final class GrpcEndpoints {
     private GrpcEndpoints() {}
 
     /** With {@code act}, it makes the clients of each endpoint that blocks reconnect. */
-    static List<Blocker> find(BrokerClient broker, Set<String> ignored, boolean act, List<String> warnings) {
+    static List<Blocker> find(
+            Roster members, BrokerClient broker, Set<String> ignored, boolean act, List<String> warnings) {
         AdminClient client = broker.client();
-        Map<Boolean, List<String>> replicas = new Discovery(client)
-                .brokers().value().stream()
-                        .collect(Collectors.partitioningBy(
-                                other -> other.name().equals(broker.name()),
-                                Collectors.flatMapping(
-                                        other -> Stream.concat(
-                                                Stream.ofNullable(other.ref().master()), other.ref().slaves().stream()),
-                                        Collectors.toList())));
+        Map<Boolean, List<String>> replicas = members.brokers().stream()
+                .collect(Collectors.partitioningBy(
+                        other -> other.name().equals(broker.name()),
+                        Collectors.flatMapping(
+                                other -> Stream.concat(
+                                        Stream.ofNullable(other.ref().master()), other.ref().slaves().stream()),
+                                Collectors.toList())));
         Partial<Map<String, ListGrpcClients.Answer>> own = read(client, replicas.getOrDefault(true, List.of()));
         List<Blocker> blockers = new ArrayList<>();
         own.failures()

@@ -2,7 +2,7 @@ package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 record RouteSnapshot(String broker, Partial<Map<String, Map<String, List<BrokerRef>>>> writable) {
     static RouteSnapshot read(BrokerClient broker, Collection<String> topics) {
         AdminClient client = broker.client();
-        Discovery discovery = new Discovery(client);
         return new RouteSnapshot(broker.name(), client.gather(client.nameServers(), address -> {
             // After a restart, a name server has no writable route only because the broker has not registered yet.
             BrokerData known = client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode)
@@ -33,7 +32,7 @@ record RouteSnapshot(String broker, Partial<Map<String, Map<String, List<BrokerR
                 throw AdminException.rejected("name server " + address + " does not list "
                         + broker.ref().address() + " as the master of " + broker);
             }
-            return client.map(topics, topic -> discovery.writableBrokers(address, topic));
+            return client.map(topics, topic -> new TopicRoutes(client).writableBrokers(address, topic));
         }));
     }
 

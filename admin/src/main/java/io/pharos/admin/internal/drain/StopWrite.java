@@ -3,12 +3,15 @@ package io.pharos.admin.internal.drain;
 import io.pharos.admin.internal.cluster.ApacheFeatures;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.FenceAdmin;
-import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
@@ -17,7 +20,6 @@ import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.WipeWritePermission;
 import io.pharos.protocol.route.Permission;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,9 +41,7 @@ public final class StopWrite {
 
     /** The brokers that are read-only, at the broker or on any name server. */
     public static Partial<List<BrokerClient>> stoppedBrokers(AdminClient client) {
-        Discovery discovery = new Discovery(client);
-        return discovery
-                .query(Scope.ALL, discovery::isWriteStopped)
+        return Survey.of(client, Scope.ALL, new TopicRoutes(client)::isWriteStopped)
                 .map(all -> all.entrySet().stream()
                         .filter(Map.Entry::getValue)
                         .map(Map.Entry::getKey)
@@ -56,14 +56,13 @@ public final class StopWrite {
      * The slaves that would accept sends after an election. Apache RocketMQ does not replicate the permission, and
      * stopping its master elects one of them.
      */
-    List<String> writableCandidates(BrokerSnapshot snapshot) {
+    List<String> writableCandidates(Roster members, BrokerSnapshot snapshot) {
         if (snapshot.runtime().supportsDrain() || !ApacheFeatures.electsMaster(snapshot.config())) {
             return List.of();
         }
-        return new Discovery(client)
-                .broker(broker.name()).ref().slaves().stream()
-                        .filter(address -> Permissions.canWrite(slave(address).permission()))
-                        .toList();
+        return members.broker(broker.name()).ref().slaves().stream()
+                .filter(address -> Permissions.canWrite(slave(address).permission()))
+                .toList();
     }
 
     void stopAtSlave(String address) {
@@ -88,35 +87,48 @@ public final class StopWrite {
     }
 
     /** Undoes a drain. Read-only topics and fences on single topics stay as they are. */
-    public List<Outcome> resume() {
-        Roster roster = Roster.read(client);
+    public List<Outcome> resume(Roster roster) {
         if (roster.find(broker.name())
                 .filter(group -> group.state() == RosterEntry.State.RETIRED)
                 .isPresent()) {
             roster.set(broker.name(), RosterEntry.State.MEMBER);
         }
         // The broker goes first, so that no producer is routed to a broker that rejects it.
+        List<String> slaves = broker.ref().slaves();
+        return ChangeExecutor.run(ChangePlan.onServers(
+                        client,
+                        List.of(broker.name()),
+                        name -> Step.of(this::resumeMaster).verifiedBy(() -> Permissions.canWrite(broker.permission())))
+                .then(
+                        Stream.concat(slaves.stream(), client.nameServers().stream())
+                                .toList(),
+                        address -> slaves.contains(address)
+                                ? Step.of(() -> resumeSlave(address))
+                                : Step.of(() -> resumeRoutes(address))
+                                        .verifiedBy(() -> !fences.has(address, broker.name(), null))));
+    }
+
+    private String resumeMaster() {
         int permission = broker.permission();
         // A needless update would raise the group's feature level, or be refused while a replica is too old.
         if (!Permissions.canWrite(permission)) {
             setPermission(permission | Permission.WRITE);
-        } else if (new Discovery(client)
+        } else if (new TopicRoutes(client)
                 .nameServersStopping(broker).stream()
                         .anyMatch(address -> fences.fencesOf(address).isEmpty())) {
             // On Apache RocketMQ's name server, only a changed registration restores each topic's own permission.
             stopAtBroker();
             setPermission(permission);
         }
-        List<Outcome> outcomes = new ArrayList<>(List.of(new Outcome(broker.name(), true, "accepts writes")));
-        outcomes.addAll(client.apply(broker.ref().slaves(), this::resumeSlave));
-        outcomes.addAll(client.apply(client.nameServers(), address -> {
-            if (fences.fencesOf(address).isEmpty()) {
-                return "routes follow the broker's registration";
-            }
-            client.call(address, new AddWritePermission(broker.name()));
-            return "fence lifted";
-        }));
-        return outcomes;
+        return "accepts writes";
+    }
+
+    private String resumeRoutes(String address) {
+        if (fences.fencesOf(address).isEmpty()) {
+            return "routes follow the broker's registration";
+        }
+        client.call(address, new AddWritePermission(broker.name()));
+        return "fence lifted";
     }
 
     /** Apache RocketMQ and older replicas do not replicate the permission, and would reject sends after their election. */
@@ -127,19 +139,6 @@ public final class StopWrite {
             new StopWrite(slave).setPermission(permission | Permission.WRITE);
         }
         return "accepts writes if it becomes the master";
-    }
-
-    /** Compares counts, because the broker may know the same name servers by other addresses. */
-    public static Optional<String> missingNameServers(AdminClient client, KeyValues brokerConfig) {
-        String configured = brokerConfig.values().getOrDefault("namesrvAddr", "");
-        long count = Stream.of(configured.split(";", -1))
-                .filter(address -> !address.isBlank())
-                .distinct()
-                .count();
-        return count > client.nameServers().size()
-                ? Optional.of("the broker registers with " + count + " name servers (" + configured
-                        + "); give all of them with -n")
-                : Optional.empty();
     }
 
     private void setPermission(int permission) {

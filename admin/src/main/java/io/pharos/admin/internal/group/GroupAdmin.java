@@ -1,10 +1,13 @@
 package io.pharos.admin.internal.group;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -16,6 +19,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
+import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.time.Duration;
@@ -25,22 +29,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates and deletes consumer groups. */
 public final class GroupAdmin {
-    private static final int DISCONNECT_CHECKS = 10;
-    private static final Duration DISCONNECT_PAUSE = Duration.ofMillis(200);
+    private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final AdminClient client;
-    private final Discovery discovery;
 
     public GroupAdmin(AdminClient client) {
         this.client = client;
-        this.discovery = new Discovery(client);
     }
 
     /**
@@ -89,8 +89,8 @@ public final class GroupAdmin {
 
     /** The sorted names of all groups. Unlike a list, it costs no request for each group. */
     public Partial<List<String>> names(Scope scope) {
-        return discovery
-                .query(
+        return Survey.of(
+                        client,
                         scope,
                         broker -> Stream.concat(
                                         broker.groups().keySet().stream(),
@@ -115,7 +115,7 @@ public final class GroupAdmin {
         Partial<List<Group>> found = read(scope, group::equals);
         if (found.value().isEmpty()) {
             found.requireComplete();
-            List<String> known = discovery.query(scope, BrokerClient::groups).value().values().stream()
+            List<String> known = Survey.of(client, scope, BrokerClient::groups).value().values().stream()
                     .flatMap(groups -> groups.keySet().stream())
                     .toList();
             throw AdminException.notFound("group", group, known, "see 'pharos group list'");
@@ -138,17 +138,21 @@ public final class GroupAdmin {
     public List<Outcome> create(Scope scope, String group, GroupChange settings) {
         ResourceNames.checkGroup(group);
         settings.check();
-        Partial<Map<BrokerClient, Map<String, GroupConfig>>> tables = discovery.query(scope, BrokerClient::groups);
-        scope.requireOneCluster(tables);
-        return discovery.change(tables, (broker, groups) -> {
-            GroupConfig existing = groups.get(group);
-            if (existing == null) {
-                settings.store(broker, GroupConfig.of(group));
-                return "created";
-            }
-            settings.requireEqualTo(existing);
-            return "already exists";
-        });
+        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
+        tables.requireOneCluster();
+        return ChangeExecutor.run(ChangePlan.of(
+                ChangePlan.Kind.ADDITIVE,
+                tables,
+                (broker, groups) -> Step.of(() -> {
+                            GroupConfig existing = groups.get(group);
+                            if (existing == null) {
+                                settings.store(broker, GroupConfig.of(group));
+                                return "created";
+                            }
+                            settings.requireEqualTo(existing);
+                            return "already exists";
+                        })
+                        .verifiedBy(() -> settings.isStoredIn(broker.groups().get(group)))));
     }
 
     /** Changes the retry limit, if one is given, and sets attributes. The other settings stay. */
@@ -161,17 +165,23 @@ public final class GroupAdmin {
     public List<Outcome> update(Scope scope, String group, GroupChange change) {
         ResourceNames.checkGroup(group);
         change.check();
-        Partial<Map<BrokerClient, Map<String, GroupConfig>>> tables = discovery.query(scope, BrokerClient::groups);
-        scope.requireOneCluster(tables);
+        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
+        tables.requireOneCluster();
         if (tables.failures().isEmpty()
                 && tables.value().values().stream().noneMatch(groups -> groups.containsKey(group))) {
             throw AdminException.rejected("group " + group + " does not exist; run 'pharos group create'");
         }
-        return discovery.change(tables, (broker, groups) -> {
-            // Consumers create their group only on the brokers that they use.
-            change.store(broker, groups.getOrDefault(group, GroupConfig.of(group)));
-            return "updated";
-        });
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.ADDITIVE,
+                        tables,
+                        (broker, groups) -> Step.of(() -> {
+                                    // Consumers create their group only on the brokers that they use.
+                                    change.store(broker, groups.getOrDefault(group, GroupConfig.of(group)));
+                                    return "updated";
+                                })
+                                .verifiedBy(
+                                        () -> change.isStoredIn(broker.groups().get(group))))
+                .changing(Subject.Type.GROUP.of(group)));
     }
 
     /** Deletes an offline group with its offsets, its retry topic and its dead letters. */
@@ -182,28 +192,32 @@ public final class GroupAdmin {
         }
         Scope scope = new Scope(cluster, List.of());
         requireOffline(scope, group);
-        Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
-        discovery.requireAllToAccept(tables);
-        scope.requireOneCluster(tables);
+        Survey<Map<String, TopicConfig>> tables = Survey.of(client, scope, BrokerClient::topics);
+
+        tables.requireOneCluster();
 
         List<String> ownTopics = List.of(Names.RETRY + group, Names.DEAD_LETTERS + group);
-        List<Outcome> outcomes = new ArrayList<>(discovery.change(tables, (broker, topics) -> {
-            ownTopics.stream()
-                    .filter(topics::containsKey)
-                    .forEach(topic -> broker.call(new DeleteTopicInBroker(topic)));
-            broker.call(new DeleteGroup(group, true));
-            return "deleted";
-        }));
-        if (outcomes.stream().allMatch(Outcome::ok)) {
-            outcomes.addAll(discovery.deleteRoutes(cluster, ownTopics, "retry and dead-letter routes deleted"));
-        }
-        return outcomes;
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.DESTRUCTIVE,
+                        tables,
+                        (broker, topics) -> Step.of(() -> {
+                                    ownTopics.stream()
+                                            .filter(topics::containsKey)
+                                            .forEach(topic -> broker.call(new DeleteTopicInBroker(topic)));
+                                    broker.call(new DeleteGroup(group, true));
+                                    return "deleted";
+                                })
+                                .verifiedGone(() -> !broker.groups().containsKey(group)))
+                .thenDeleteRoutes(ownTopics, "retry and dead-letter routes deleted")
+                .changing(Subject.Type.DELETED_GROUP.of(group)));
     }
 
     /** A pop consumer that has just been closed does not unregister, so the brokers may need a moment to notice. */
     private void requireOffline(Scope scope, String group) {
-        discovery
-                .query(scope, broker -> awaitNoPopConsumers(broker, group))
+        Survey.of(
+                        client,
+                        scope,
+                        broker -> client.poller().until(DISCONNECT_TIMEOUT, () -> !broker.hasPopConsumers(group)))
                 .value()
                 .values()
                 .forEach(hasNone -> {
@@ -218,29 +232,15 @@ public final class GroupAdmin {
         }
     }
 
-    private static boolean awaitNoPopConsumers(BrokerClient broker, String group) {
-        for (int checks = 1; broker.hasPopConsumers(group); checks++) {
-            if (checks == DISCONNECT_CHECKS) {
-                return false;
-            }
-            LockSupport.parkNanos(DISCONNECT_PAUSE.toNanos());
-        }
-        return true;
-    }
-
     private Partial<List<Group>> read(Scope scope, Predicate<String> selected) {
-        Partial<Map<BrokerClient, BrokerView>> views = discovery.query(scope, broker -> view(broker, selected));
+        Survey<BrokerView> views = Survey.of(client, scope, broker -> view(broker, selected));
         return views.map(all -> all.values().stream()
                 .flatMap(view -> view.state().groups().stream())
                 .distinct()
                 .sorted()
-                .map(group -> merge(group, all, hasAllBrokers(views)))
+                .map(group ->
+                        merge(group, all, views.ignoringNameServers().failures().isEmpty()))
                 .toList());
-    }
-
-    /** One name server is enough to find the brokers. */
-    private boolean hasAllBrokers(Partial<?> result) {
-        return result.ignoring(client.nameServers()).failures().isEmpty();
     }
 
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {

@@ -47,4 +47,9 @@ public record GroupChange(
                     "already exists with the attributes " + existing.attributes() + "; run 'pharos group update'");
         }
     }
+
+    /** Apache RocketMQ 4.9 keeps neither attributes nor the order, so only the retry limit is compared. */
+    boolean isStoredIn(@Nullable GroupConfig group) {
+        return group != null && (maxRetries == null || maxRetries == group.retryMaxTimes());
+    }
 }

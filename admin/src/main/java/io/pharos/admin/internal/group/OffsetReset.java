@@ -1,19 +1,19 @@
 package io.pharos.admin.internal.group;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
-import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
@@ -39,12 +39,11 @@ public final class OffsetReset {
     /** The time may come from a host whose clock is ahead of this one. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
-    private final Discovery discovery;
     private final String group;
     private final String topic;
     private final @Nullable Instant time;
     private final @Nullable OneQueue only;
-    private final Map<BrokerClient, List<Move>> moves;
+    private final Survey<List<Move>> moves;
 
     /**
      * The change in one queue.
@@ -77,7 +76,7 @@ public final class OffsetReset {
             @Nullable Instant time,
             @Nullable OneQueue only) {
         this.only = only;
-        this.discovery = new Discovery(client);
+
         this.group = group;
         this.topic = topic;
         this.time = time;
@@ -88,14 +87,12 @@ public final class OffsetReset {
         if (new GroupAdmin(client).describe(scope, group).value().broadcasting()) {
             throw AdminException.rejected("group " + group + " is broadcasting: its members keep their own offsets");
         }
-        Partial<Map<BrokerClient, TopicConfig>> found = new TopicAdmin(client).locate(scope, topic);
-        new Discovery(client).requireAllToAccept(found);
+        Survey<TopicConfig> found = new TopicAdmin(client).locate(scope, topic);
+        ChangeExecutor.check(ChangePlan.Kind.DESTRUCTIVE, found);
         if (only != null) {
             checkOneQueue(Scope.requireOne(found.value().keySet()));
         }
-        this.moves = client.map(
-                found.value().keySet(),
-                broker -> plan(broker, requireNonNull(found.value().get(broker))));
+        this.moves = found.then(this::plan);
     }
 
     private void checkOneQueue(BrokerClient broker) {
@@ -114,11 +111,11 @@ public final class OffsetReset {
     }
 
     public List<Move> preview() {
-        return moves.values().stream().flatMap(List::stream).toList();
+        return moves.value().values().stream().flatMap(List::stream).toList();
     }
 
     public List<Outcome> apply() {
-        return discovery.change(new Partial<>(moves, List.of()), this::applyTo);
+        return execute(moves);
     }
 
     /**
@@ -129,13 +126,19 @@ public final class OffsetReset {
      */
     public List<Outcome> applyWithin(Map<String, List<Long>> previewed) {
         Map<BrokerClient, List<Move>> limited = new LinkedHashMap<>();
-        moves.forEach((broker, planned) -> limited.put(
-                broker,
-                IntStream.range(0, planned.size())
-                        .mapToObj(index ->
-                                limit(planned.get(index), index, previewed.getOrDefault(broker.name(), List.of())))
-                        .toList()));
-        return discovery.change(new Partial<>(limited, List.of()), this::applyTo);
+        moves.value()
+                .forEach((broker, planned) -> limited.put(
+                        broker,
+                        IntStream.range(0, planned.size())
+                                .mapToObj(index -> limit(
+                                        planned.get(index), index, previewed.getOrDefault(broker.name(), List.of())))
+                                .toList()));
+        return execute(moves.with(limited));
+    }
+
+    private List<Outcome> execute(Survey<List<Move>> planned) {
+        return ChangeExecutor.run(ChangePlan.of(
+                ChangePlan.Kind.DESTRUCTIVE, planned, (broker, queues) -> Step.of(() -> applyTo(broker, queues))));
     }
 
     private static Move limit(Move move, int index, List<Long> previewed) {

@@ -1,8 +1,8 @@
 package io.pharos.admin.internal.group;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.group.GroupAdmin.Group;
 import io.pharos.admin.internal.group.GroupAdmin.QueueLag;
 import io.pharos.admin.internal.message.QueueCursor;
@@ -66,8 +66,8 @@ public final class QueueAges {
     }
 
     private static List<Queue> queues(AdminClient client, Group group) {
-        Map<String, BrokerClient> brokers = new Discovery(client)
-                .brokers().value().stream().collect(Collectors.toMap(BrokerClient::name, broker -> broker));
+        Map<String, BrokerClient> brokers = Survey.of(client, Scope.ALL, BrokerClient::ref).value().keySet().stream()
+                .collect(Collectors.toMap(BrokerClient::name, broker -> broker));
         List<QueueLag> lagging = group.queues().stream()
                 .filter(queue -> queue.lag() > 0)
                 .sorted(Comparator.comparingLong(QueueLag::lag).reversed())

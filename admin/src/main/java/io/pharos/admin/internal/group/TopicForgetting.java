@@ -1,12 +1,14 @@
 package io.pharos.admin.internal.group;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -14,24 +16,24 @@ import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Removes a group's offsets in a topic that it no longer consumes. */
 public final class TopicForgetting implements Repair {
     private static final String JOB = "make a group forget a topic";
 
-    private final AdminClient client;
     private final GroupTopic target;
-    private final Map<BrokerClient, List<Effect>> effects;
+    private final Survey<List<Effect>> effects;
 
     /** Plans it. Throws if a consumer of the group still reads the topic on any broker. */
     public TopicForgetting(AdminClient client, Scope scope, GroupTopic target) {
-        this.client = client;
+
         this.target = target;
         ResourceNames.checkTopic(target.topic());
         new GroupAdmin(client).describe(scope, target.group());
-        effects = client.map(new TopicAdmin(client).requireOnAllBrokers(scope, target.topic()), this::plan);
+        effects = new TopicAdmin(client)
+                .requireOnAllBrokers(scope, target.topic())
+                .then((broker, topic) -> plan(broker));
     }
 
     private List<Effect> plan(BrokerClient broker) {
@@ -55,14 +57,18 @@ public final class TopicForgetting implements Repair {
 
     @Override
     public List<Effect> preview() {
-        return effects.values().stream().flatMap(List::stream).toList();
+        return effects.value().values().stream().flatMap(List::stream).toList();
     }
 
     @Override
     public List<Outcome> apply() {
-        return client.apply(effects.keySet(), broker -> {
-            broker.callExtension(new ForgetTopic(target.group(), target.topic(), false), JOB);
-            return requireNonNull(effects.get(broker)).isEmpty() ? "had no offsets" : "offsets removed";
-        });
+        return ChangeExecutor.run(ChangePlan.of(
+                ChangePlan.Kind.DESTRUCTIVE,
+                effects,
+                (broker, planned) -> Step.of(() -> {
+                            broker.callExtension(new ForgetTopic(target.group(), target.topic(), false), JOB);
+                            return planned.isEmpty() ? "had no offsets" : "offsets removed";
+                        })
+                        .verifiedGone(() -> !broker.offsets().entries().containsKey(target))));
     }
 }

@@ -1,12 +1,16 @@
 package io.pharos.admin.internal.message;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -35,7 +40,7 @@ import java.util.function.LongConsumer;
  */
 public final class DeadLetters {
 
-    private final Discovery discovery;
+    private final AdminClient client;
     private final boolean allowsOtherGroups;
 
     public DeadLetters(AdminClient client) {
@@ -44,7 +49,7 @@ public final class DeadLetters {
 
     /** {@code allowsOtherGroups} is whether the dead letters of a lite group are resent although other groups receive them too. */
     public DeadLetters(AdminClient client, boolean allowsOtherGroups) {
-        this.discovery = new Discovery(client);
+        this.client = client;
         this.allowsOtherGroups = allowsOtherGroups;
     }
 
@@ -52,8 +57,7 @@ public final class DeadLetters {
     public record Count(String group, String broker, long pending, long stored) {}
 
     public Partial<List<Count>> counts() {
-        return discovery
-                .query(Scope.ALL, DeadLetters::countsOn)
+        return Survey.of(client, Scope.ALL, DeadLetters::countsOn)
                 .map(all -> all.values().stream()
                         .flatMap(List::stream)
                         .sorted(Comparator.comparing(Count::group))
@@ -64,9 +68,8 @@ public final class DeadLetters {
     public Partial<List<StoredMessage>> list(String group, int limit) {
         OldestMessages found = new OldestMessages(limit);
         ResourceNames.checkGroup(group);
-        discovery.locate(Scope.ALL, "group", group, broker -> groupsOrAssumed(broker, group));
-        return discovery
-                .query(Scope.ALL, broker -> {
+        Survey.locate(client, Scope.ALL, "group", group, broker -> groupsOrAssumed(broker, group));
+        return Survey.of(client, Scope.ALL, broker -> {
                     cursors(broker, group, false).forEach(cursor -> found.scan(broker, cursor, 0, Long.MAX_VALUE));
                     return broker;
                 })
@@ -88,36 +91,67 @@ public final class DeadLetters {
     /** Throws, suggesting the nearest name, if no broker has the group. */
     public void requireGroup(String group) {
         ResourceNames.checkGroup(group);
-        discovery.locate(Scope.ALL, "group", group, BrokerClient::groups);
+        Survey.locate(client, Scope.ALL, "group", group, BrokerClient::groups);
     }
 
     /** Resends all pending dead letters. After an interruption, at most one batch is resent twice. */
     public List<Outcome> resendAll(String group) {
         requireGroup(group);
-        return discovery.change(
-                discovery.query(Scope.ALL, broker -> cursors(broker, group, false)), (broker, cursors) -> {
+        return ChangeExecutor.run(ChangePlan.of(
+                ChangePlan.Kind.ADDITIVE,
+                Survey.of(client, Scope.ALL, broker -> cursors(broker, group, false)),
+                (broker, cursors) -> Step.of(() -> {
                     if (cursors.stream().noneMatch(QueueCursor::hasNext)) {
                         return "0 resent";
                     }
                     BrokerClient target = targetFor(broker, group);
                     String topic = topicFor(target, group);
-                    broker.putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
-                    long resent = 0;
-                    for (int queueId = 0; queueId < cursors.size(); queueId++) {
-                        QueueCursor cursor = cursors.get(queueId);
-                        int id = queueId;
-                        LongConsumer markResent = offset ->
-                                broker.commit(ResourceNames.RESEND_GROUP, Names.DEAD_LETTERS + group, id, offset);
-                        while (cursor.hasNext()) {
-                            for (MessageRecord record : cursor.next()) {
-                                verify(Resender.send(target, topic, record, 0, 0), record, markResent);
-                                resent++;
-                            }
-                            markResent.accept(cursor.offset());
-                        }
-                    }
-                    return resent + " resent";
-                });
+                    return copyAll(
+                                    broker,
+                                    group,
+                                    cursors,
+                                    (record, markResent) ->
+                                            verify(Resender.send(target, topic, record, 0, 0), record, markResent))
+                            + " resent";
+                })));
+    }
+
+    /** Moves a group's pending dead letters from a draining broker to another one, where they stay dead letters. Returns their number. */
+    public long moveAll(BrokerClient draining, String group) {
+        BrokerClient target = targetFor(draining, group);
+        return copyAll(draining, group, cursors(draining, group, false), (record, markResent) -> {
+            try {
+                Resender.repeat(target, Names.DEAD_LETTERS + group, 0, record, Map.of())
+                        .verifyDurable();
+            } catch (AdminException failure) {
+                markResent.accept(record.queueOffset());
+                throw failure;
+            }
+        });
+    }
+
+    /** {@code copy} gets each letter, and the means to mark the letters before an offset as no longer pending. */
+    private static long copyAll(
+            BrokerClient broker,
+            String group,
+            List<QueueCursor> cursors,
+            BiConsumer<MessageRecord, LongConsumer> copy) {
+        broker.putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
+        long copied = 0;
+        for (int queueId = 0; queueId < cursors.size(); queueId++) {
+            QueueCursor cursor = cursors.get(queueId);
+            int id = queueId;
+            LongConsumer markResent =
+                    offset -> broker.commit(ResourceNames.RESEND_GROUP, Names.DEAD_LETTERS + group, id, offset);
+            while (cursor.hasNext()) {
+                for (MessageRecord record : cursor.next()) {
+                    copy.accept(record, markResent);
+                    copied++;
+                }
+                markResent.accept(cursor.offset());
+            }
+        }
+        return copied;
     }
 
     /** A copy that has become a dead letter replaces its original, so that the next run does not resend both. */
@@ -133,8 +167,7 @@ public final class DeadLetters {
     /** Resends one dead letter, by unique key or offset id. It stays pending. */
     public Outcome resend(String group, String id) {
         requireGroup(group);
-        Partial<Map<BrokerClient, Optional<MessageRecord>>> matches =
-                discovery.query(Scope.ALL, broker -> find(broker, group, id));
+        Survey<Optional<MessageRecord>> matches = Survey.of(client, Scope.ALL, broker -> find(broker, group, id));
         for (Map.Entry<BrokerClient, Optional<MessageRecord>> match :
                 matches.value().entrySet()) {
             if (match.getValue().isPresent()) {
@@ -176,15 +209,14 @@ public final class DeadLetters {
 
     /** The broker that holds the dead letters or, if it is being drained, another broker of the group. */
     private BrokerClient targetFor(BrokerClient holder, String group) {
-        if (!discovery.isWriteStopped(holder)) {
+        if (!new TopicRoutes(client).isWriteStopped(holder)) {
             return holder;
         }
-        return discovery
-                .locate(new Scope(holder.ref().cluster(), List.of()), "group", group, BrokerClient::groups)
+        return Survey.locate(client, new Scope(holder.ref().cluster(), List.of()), "group", group, BrokerClient::groups)
                 .value()
                 .keySet()
                 .stream()
-                .filter(other -> !discovery.isWriteStopped(other))
+                .filter(other -> !new TopicRoutes(client).isWriteStopped(other))
                 .findFirst()
                 .orElseThrow(() -> AdminException.rejected(
                         "writes are stopped on every broker of group " + group + "; see 'pharos doctor'"));
@@ -194,7 +226,7 @@ public final class DeadLetters {
         for (QueueCursor cursor : cursors(broker, group, true)) {
             while (cursor.hasNext()) {
                 for (MessageRecord record : cursor.next()) {
-                    if (id.equals(StoredMessage.idOf(record)) || id.equals(StoredMessage.offsetIdOf(record))) {
+                    if (TypedIds.of(record).contains(TypedIds.normalize(id))) {
                         return Optional.of(record);
                     }
                 }
@@ -206,7 +238,7 @@ public final class DeadLetters {
     /** One cursor for each queue, ending at its current end: a message that fails again is not resent in a loop. */
     List<QueueCursor> cursors(BrokerClient broker, String group, boolean includeResent) {
         String name = Names.DEAD_LETTERS + group;
-        TopicConfig topic = discovery.readableTopics(broker, name).get(name);
+        TopicConfig topic = new TopicRoutes(client).readableTopics(broker, name).get(name);
         if (topic == null) {
             return List.of();
         }

@@ -53,6 +53,10 @@ public final class MessageFinder {
 
     /** Accepts a unique key or an offset id. Contacts only registered brokers, never the address in an offset id. */
     public Partial<List<StoredMessage>> byId(String topic, String id) {
+        return TypedIds.search(id, spelling -> byExactId(topic, spelling));
+    }
+
+    private Partial<List<StoredMessage>> byExactId(String topic, String id) {
         requireText(id);
         OldestMessages found = new OldestMessages(MAX_ID_MATCHES);
         // Without _UNIQUE_KEY_QUERY, which Apache RocketMQ 5 includes in a signature and 4.9 leaves out.

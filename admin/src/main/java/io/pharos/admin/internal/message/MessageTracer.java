@@ -72,6 +72,10 @@ public final class MessageTracer {
      * @param isId whether {@code key} is a message id or an offset id
      */
     public Partial<List<MessageTrace>> trace(String topic, String key, boolean isId) {
+        return isId ? TypedIds.search(key, id -> traceExactly(topic, id, true)) : traceExactly(topic, key, false);
+    }
+
+    private Partial<List<MessageTrace>> traceExactly(String topic, String key, boolean isId) {
         MessageFinder.requireText(key);
         TraceMessage request = new TraceMessage(topic, key, isId);
         Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locateReadable(topic);

@@ -1,6 +1,10 @@
 package io.pharos.admin.internal.message;
 
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -17,16 +21,21 @@ public final class TimerAdmin {
     }
 
     /** Cancels the timed message that a recall handle names. */
-    public List<Outcome> recall(String handle) {
+    public List<Outcome> recall(String typed) {
+        String handle = typed.strip();
         RecallHandle parsed;
         try {
             parsed = RecallHandle.parse(handle);
         } catch (IllegalArgumentException malformed) {
             throw AdminException.invalid(String.valueOf(malformed.getMessage()));
         }
-        return client.apply(List.of(new Discovery(client).broker(parsed.brokerName())), broker -> {
-            broker.call(new RecallMessage("PHAROS_ADMIN", parsed.topic(), handle));
-            return "recalled " + parsed.uniqueKey();
-        });
+        BrokerClient broker = Survey.one(client, parsed.brokerName());
+        return ChangeExecutor.run(ChangePlan.onServers(
+                client,
+                List.of(broker.name()),
+                name -> Step.call(
+                        broker,
+                        new RecallMessage("PHAROS_ADMIN", parsed.topic(), handle),
+                        "recalled " + parsed.uniqueKey())));
     }
 }

@@ -1,8 +1,11 @@
 package io.pharos.admin.internal.message;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -14,9 +17,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and ends the open transactions of Pharos brokers. */
@@ -40,8 +41,7 @@ public final class TransactionAdmin {
         if (limit < 1) {
             throw AdminException.invalid("--limit must be at least 1");
         }
-        return new Discovery(client)
-                .query(scope, broker -> list(broker, topic, group, limit))
+        return Survey.of(client, scope, broker -> list(broker, topic, group, limit))
                 .map(brokers -> brokers.values().stream()
                         .flatMap(List::stream)
                         .sorted(Comparator.comparing(OpenTransaction::storeTime))
@@ -74,21 +74,26 @@ public final class TransactionAdmin {
 
     /** Commits or rolls back a transaction on every broker that has it. */
     public List<Outcome> resolve(Scope scope, String id, boolean commit) {
-        Discovery discovery = new Discovery(client);
-        Partial<Map<BrokerClient, Boolean>> results = discovery.query(scope, broker -> {
-            requireSupport(broker);
-            return broker.call(new ResolveTransaction(id, commit), ResponseCode.QUERY_NOT_FOUND)
-                            .code()
-                    == ResponseCode.SUCCESS;
-        });
-        Map<BrokerClient, Boolean> ended = new LinkedHashMap<>(results.value());
-        ended.values().removeIf(found -> !found);
-        if (ended.isEmpty() && results.failures().isEmpty()) {
+        String done = commit ? "committed" : "rolled back";
+        List<Outcome> outcomes = ChangeExecutor.run(ChangePlan.of(
+                ChangePlan.Kind.ADDITIVE,
+                Survey.of(client, scope, BrokerClient::ref),
+                (broker, ref) -> Step.of(() -> {
+                    requireSupport(broker);
+                    return TypedIds.spellings(id).stream()
+                                    .anyMatch(spelling -> broker.call(
+                                                            new ResolveTransaction(spelling, commit),
+                                                            ResponseCode.QUERY_NOT_FOUND)
+                                                    .code()
+                                            == ResponseCode.SUCCESS)
+                            ? done
+                            : "";
+                })));
+        if (outcomes.isEmpty()) {
             throw AdminException.rejected(
                     "no broker has an open transaction " + Quoted.bounded(id) + "; see 'pharos transaction list'");
         }
-        return discovery.change(
-                new Partial<>(ended, results.failures()), (broker, found) -> commit ? "committed" : "rolled back");
+        return outcomes;
     }
 
     private static void requireSupport(BrokerClient broker) {

@@ -1,7 +1,7 @@
 package io.pharos.admin.internal.migration;
 
-import io.pharos.admin.internal.access.AccessSettings;
 import io.pharos.admin.internal.access.BrokerUsers;
+import io.pharos.admin.internal.cluster.AccessSettings;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.protocol.internal.access.UserDetails;
 import java.util.List;

@@ -55,8 +55,7 @@ final class DataCheck {
         Findings.add(
                 findings.losses(),
                 "topics whose queue offsets differ on the Pharos broker",
-                Polling.until(
-                        apache.client().clock(), INDEX_LAG, () -> retainDiffering(differing), Collection::isEmpty),
+                apache.client().poller().until(INDEX_LAG, () -> retainDiffering(differing), Collection::isEmpty),
                 "start it with an empty directory, or use 'pharos drain'");
         if (logStart(pharos.broker()) > logStart(apache)) {
             findMissingMessages(readable);

@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.admin.internal.rpc.Poller;
 import io.pharos.protocol.broker.CleanUp;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GetMaxOffset;
@@ -114,7 +115,7 @@ public final class Migration {
     }
 
     private void awaitLastSends(BrokerClient apache) {
-        if (!Polling.until(client.clock(), STEP_TIMEOUT, () -> settle(apache), settled -> settled)) {
+        if (!client.poller().until(STEP_TIMEOUT, () -> settle(apache))) {
             throw AdminException.rejected("the Apache RocketMQ master is still writing; check its disk");
         }
     }
@@ -125,11 +126,11 @@ public final class Migration {
      * wheel.
      */
     private boolean settle(BrokerClient apache) {
-        for (long left = SETTLE.dividedBy(Polling.INTERVAL); left > 0; left--) {
+        for (long left = SETTLE.dividedBy(Poller.INTERVAL); left > 0; left--) {
             apache.call(new GetMaxOffset(ResourceNames.SELF_TEST_TOPIC, 0, true));
-            Polling.pause();
+            apache.client().poller().pause(Poller.INTERVAL);
         }
-        return apache.runtime().stats().number("pageCacheLockTimeMills") < Polling.INTERVAL.toMillis();
+        return apache.runtime().stats().number("pageCacheLockTimeMills") < Poller.INTERVAL.toMillis();
     }
 
     private void requireFinishedPops(PharosReplica pharos) {
@@ -216,14 +217,10 @@ public final class Migration {
     }
 
     private void awaitRoutes(PharosReplica pharos) {
-        List<String> behind = Polling.until(
-                client.clock(),
-                STEP_TIMEOUT,
-                () -> Roster.read(client).addressesOf(members.name()).entrySet().stream()
-                        .filter(view -> !pharos.address().equals(view.getValue().get(0L)))
-                        .map(Map.Entry::getKey)
-                        .toList(),
-                List::isEmpty);
+        List<String> behind = behind(
+                Roster.await(
+                        client, STEP_TIMEOUT, roster -> behind(roster, pharos).isEmpty()),
+                pharos);
         if (!behind.isEmpty()) {
             throw AdminException.rejected(
                     pharos.address() + " is the master, but these name servers do not route to it: "
@@ -234,5 +231,13 @@ public final class Migration {
     /** Returns the group to its Apache RocketMQ master; false if no migration had begun. */
     public boolean abort() {
         return new MigrationAbort(members, force).run();
+    }
+
+    /** The name servers that list another master. */
+    private List<String> behind(Roster roster, PharosReplica pharos) {
+        return roster.addressesOf(members.name()).entrySet().stream()
+                .filter(view -> !pharos.address().equals(view.getValue().get(0L)))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }

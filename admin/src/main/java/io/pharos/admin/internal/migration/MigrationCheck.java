@@ -3,8 +3,8 @@ package io.pharos.admin.internal.migration;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.ApacheFeatures;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
-import io.pharos.admin.internal.drain.StopWrite;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.migration.MigrationStatus;
 import io.pharos.protocol.internal.migration.MigrationStatus.Pops;
@@ -144,7 +144,7 @@ final class MigrationCheck {
                         .map(Map.Entry::getKey)
                         .toList(),
                 "add them to its namesrvAddr");
-        StopWrite.missingNameServers(pharos.broker().client(), config).ifPresent(findings.problems()::add);
+        ConfigAdmin.missingNameServers(pharos.broker().client(), config).ifPresent(findings.problems()::add);
     }
 
     /** A consumer at work always has some. The switch waits for those that were popped within its timeout. */

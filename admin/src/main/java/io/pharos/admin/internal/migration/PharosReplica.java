@@ -28,7 +28,7 @@ record PharosReplica(BrokerClient broker) {
 
     /** The first status that meets a condition, or the last one at the timeout. */
     MigrationStatus await(Duration timeout, Predicate<MigrationStatus> condition) {
-        return Polling.until(broker.client().clock(), timeout, this::status, condition);
+        return broker.client().poller().until(timeout, this::status, condition);
     }
 
     /** Throws {@link AdminException} if it cannot take over now. */

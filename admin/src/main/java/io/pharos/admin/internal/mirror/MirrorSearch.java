@@ -1,5 +1,7 @@
 package io.pharos.admin.internal.mirror;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
@@ -15,7 +17,6 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus.Status;
-import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,15 +62,17 @@ public final class MirrorSearch {
     /** The same for a caller that wants one group, or all if it is null. Other groups are not among the failures. */
     public static Partial<List<Mirror>> everywhere(AdminClient client, @Nullable String wanted) {
         MirrorSearch search = new MirrorSearch(client);
-        Partial<Map<String, Boolean>> asked = client.gather(client.nameServers(), search::visitNameServer);
+        Roster members = Roster.read(client).requireResponse();
+        Partial<Map<String, Boolean>> asked = client.gather(
+                        members.views().keySet(),
+                        address -> search.visitNameServer(
+                                address, requireNonNull(members.views().get(address))))
+                .plus(members.unreachable());
         if (asked.value().isEmpty()) {
             asked.requireComplete();
         }
         return new Partial<>(search.result(), asked.failures())
-                .plus(search
-                        .unknownGroups(
-                                Roster.read(client, List.copyOf(asked.value().keySet())))
-                        .stream()
+                .plus(search.unknownGroups(members).stream()
                         .filter(group -> wanted == null || wanted.equals(group.target()))
                         .toList());
     }
@@ -104,8 +107,7 @@ public final class MirrorSearch {
         return search.result().stream().findFirst();
     }
 
-    private boolean visitNameServer(String address) {
-        ClusterInfo view = client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode);
+    private boolean visitNameServer(String address, ClusterInfo view) {
         List<BooleanSupplier> sources = new ArrayList<>();
         view.brokers()
                 .forEach((name, group) ->

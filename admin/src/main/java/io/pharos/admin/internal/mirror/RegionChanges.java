@@ -149,7 +149,7 @@ public final class RegionChanges {
                         + problem + ". See 'pharos mirror status'. The servers finish a change that has begun;"
                         + " if the old region is still active and not moving, run this command again");
             }
-            Thread.sleep(POLL.toMillis());
+            client.poller().sleep(POLL);
         }
     }
 }

@@ -1,8 +1,11 @@
 package io.pharos.admin.internal.quota;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -16,6 +19,7 @@ import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.internal.roster.Subject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,7 +37,7 @@ import java.util.stream.Collectors;
 public final class QuotaAdmin {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,16})|(\\d{1,6}) ?([kKMG])(i?)B");
 
-    private final Discovery discovery;
+    private final AdminClient client;
 
     /**
      * A quota, and the brokers that have it with exactly these limits.
@@ -45,7 +49,7 @@ public final class QuotaAdmin {
     public record Entry(String kind, String name, Map<String, Long> limits, List<String> brokers) {}
 
     public QuotaAdmin(AdminClient client) {
-        discovery = new Discovery(client);
+        this.client = client;
     }
 
     /** Turns the rejection of an invalid name or limit into an {@link AdminException}. */
@@ -85,15 +89,17 @@ public final class QuotaAdmin {
     }
 
     public Partial<List<Entry>> list(Scope scope) {
-        return discovery.query(scope, broker -> read(broker).orElse(List.of())).map(byBroker -> {
-            Map<Quota, List<String>> holders = new LinkedHashMap<>();
-            byBroker.forEach((broker, quotas) -> quotas.forEach(quota ->
-                    holders.computeIfAbsent(quota, same -> new ArrayList<>()).add(broker.name())));
-            return holders.entrySet().stream()
-                    .sorted(Comparator.comparing(held -> held.getKey().subject()))
-                    .map(held -> entry(held.getKey(), held.getValue()))
-                    .toList();
-        });
+        return Survey.of(client, scope, broker -> read(broker).orElse(List.of()))
+                .map(byBroker -> {
+                    Map<Quota, List<String>> holders = new LinkedHashMap<>();
+                    byBroker.forEach((broker, quotas) ->
+                            quotas.forEach(quota -> holders.computeIfAbsent(quota, same -> new ArrayList<>())
+                                    .add(broker.name())));
+                    return holders.entrySet().stream()
+                            .sorted(Comparator.comparing(held -> held.getKey().subject()))
+                            .map(held -> entry(held.getKey(), held.getValue()))
+                            .toList();
+                });
     }
 
     private static Entry entry(Quota quota, List<String> brokers) {
@@ -105,42 +111,71 @@ public final class QuotaAdmin {
     /** Sets the quota's limits, and keeps the subject's others. */
     public List<Outcome> set(Scope scope, Quota quota) {
         SetQuota request = validated(() -> new SetQuota(quota));
-        return discovery.change(select(scope), (broker, quotas) -> {
-            if (quotas.isEmpty()) {
-                throw unsupported(broker);
-            }
-            broker.call(request);
-            return "set " + quota.describe() + " for " + quota.subject();
-        });
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.ADDITIVE,
+                        select(scope),
+                        (broker, quotas) -> Step.of(() -> {
+                                    if (quotas.isEmpty()) {
+                                        throw unsupported(broker);
+                                    }
+                                    broker.call(request);
+                                    return "set " + quota.describe() + " for " + quota.subject();
+                                })
+                                .verifiedBy(() -> limitsOf(broker, quota.subject())
+                                        .entrySet()
+                                        .containsAll(quota.limits().entrySet())))
+                .changing(subjectOf(quota.subject())));
     }
 
     /** Removes some limits of a subject, or all if none is given. */
     public List<Outcome> delete(Scope scope, QuotaSubject subject, Set<Limit> limits) {
-        Partial<Map<BrokerClient, Optional<List<Quota>>>> selected = select(scope);
+        Survey<Optional<List<Quota>>> selected = select(scope);
         if (selected.value().values().stream().noneMatch(quotas -> has(quotas.orElse(List.of()), subject))) {
             selected.requireComplete();
             throw AdminException.notFound(
                     "quota of " + subject.kind().key(), subject.name(), List.of(), "see 'pharos quota list'");
         }
-        return discovery.change(selected, (broker, quotas) -> {
-            if (!has(quotas.orElse(List.of()), subject)) {
-                return "has no quota for " + subject;
-            }
-            broker.call(new DeleteQuota(subject, limits));
-            return "deleted "
-                    + (limits.isEmpty()
-                            ? "the quota"
-                            : limits.stream().map(Limit::key).sorted().toList()) + " of " + subject;
-        });
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.ADDITIVE,
+                        selected,
+                        (broker, quotas) -> Step.of(() -> {
+                                    if (!has(quotas.orElse(List.of()), subject)) {
+                                        return "has no quota for " + subject;
+                                    }
+                                    broker.call(new DeleteQuota(subject, limits));
+                                    return "deleted "
+                                            + (limits.isEmpty()
+                                                    ? "the quota"
+                                                    : limits.stream()
+                                                            .map(Limit::key)
+                                                            .sorted()
+                                                            .toList())
+                                            + " of " + subject;
+                                })
+                                .verifiedBy(() -> limitsOf(broker, subject).keySet().stream()
+                                        .noneMatch(limit -> limits.isEmpty() || limits.contains(limit))))
+                .changing(subjectOf(subject)));
+    }
+
+    public static Subject subjectOf(QuotaSubject quota) {
+        return Subject.Type.QUOTA.of(quota.toString());
+    }
+
+    private static Map<Limit, Long> limitsOf(BrokerClient broker, QuotaSubject subject) {
+        return read(broker).orElse(List.of()).stream()
+                .filter(quota -> quota.subject().equals(subject))
+                .findFirst()
+                .<Map<Limit, Long>>map(Quota::limits)
+                .orElse(Map.of());
     }
 
     private static boolean has(List<Quota> quotas, QuotaSubject subject) {
         return quotas.stream().anyMatch(quota -> quota.subject().equals(subject));
     }
 
-    private Partial<Map<BrokerClient, Optional<List<Quota>>>> select(Scope scope) {
-        Partial<Map<BrokerClient, Optional<List<Quota>>>> selected = discovery.query(scope, QuotaAdmin::read);
-        scope.requireOneCluster(selected);
+    private Survey<Optional<List<Quota>>> select(Scope scope) {
+        Survey<Optional<List<Quota>>> selected = Survey.of(client, scope, QuotaAdmin::read);
+        selected.requireOneCluster();
         return selected;
     }
 

@@ -25,26 +25,29 @@ import java.util.stream.Stream;
  * A {@link ClusterSnapshot} as a list of servers that can be stopped.
  *
  * @param nameServers today's, even if the caller was given fewer or outdated ones
- * @param views of the name servers that responded
  * @param mirrors the groups that have a second region
  */
 record ClusterView(
         List<String> nameServers,
-        Map<String, ClusterInfo> views,
+        Roster roster,
         List<BrokerGroup> groups,
         List<ControllerAdmin.Voter> controllers,
         List<MirrorSummary> mirrors) {
     static ClusterView read(AdminClient client) {
         Roster roster = Roster.read(client);
         List<String> nameServers = allNameServers(client, roster.views(), roster.brokers());
-        ClusterSnapshot cluster = ClusterSnapshot.read(
-                nameServers.equals(client.nameServers())
-                        ? roster
-                        : Roster.read(client, nameServers).requireResponse(),
-                false);
+        ClusterSnapshot cluster = nameServers.equals(client.nameServers())
+                ? ClusterSnapshot.read(roster, false)
+                : ClusterSnapshot.read(client, nameServers, false);
         List<MirrorSummary> mirrors =
                 MirrorSearch.among(cluster).stream().map(MirrorSummary::of).toList();
-        return new ClusterView(nameServers, cluster.roster().views(), cluster.groups(), cluster.controllers(), mirrors);
+        return new ClusterView(
+                nameServers, cluster.roster().requireResponse(), cluster.groups(), cluster.controllers(), mirrors);
+    }
+
+    /** Of the name servers that responded. */
+    Map<String, ClusterInfo> views() {
+        return roster.views();
     }
 
     List<BrokerGroup> replicated() {
@@ -142,7 +145,7 @@ record ClusterView(
     Optional<Server> find(AdminClient client, String address) {
         List<Server> servers = servers();
         return Addresses.find(servers.stream().map(Server::address).toList(), address)
-                .or(() -> views.keySet().stream()
+                .or(() -> views().keySet().stream()
                         .filter(nameServer -> controllerOf(client, nameServer)
                                 .filter(own -> Addresses.same(own, address))
                                 .isPresent())
@@ -159,7 +162,7 @@ record ClusterView(
 
     /** The brokers that a name server lists. */
     Set<String> brokersAt(String nameServer) {
-        ClusterInfo view = views.get(nameServer);
+        ClusterInfo view = views().get(nameServer);
         return view == null
                 ? Set.of()
                 : view.brokers().values().stream()

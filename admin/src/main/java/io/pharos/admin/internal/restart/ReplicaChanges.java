@@ -47,7 +47,7 @@ public record ReplicaChanges(AdminClient client, Waiter waiter, String group) {
         }
         ControllerAdmin admin = new ControllerAdmin(client);
         waiter.until(() -> {
-            admin.remove(admin.controllersOf(group), group, id);
+            admin.remove(ClusterView.read(client).roster(), admin.controllersOf(group), group, id);
             return Optional.empty();
         });
         stopping.release();

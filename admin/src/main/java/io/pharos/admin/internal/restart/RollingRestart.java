@@ -2,9 +2,7 @@ package io.pharos.admin.internal.restart;
 
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.DrainPlan;
 import io.pharos.admin.internal.restart.Permits.Permit;
 import io.pharos.admin.internal.restart.RestartStatus.State;
@@ -77,7 +75,7 @@ public final class RollingRestart {
         ClusterView cluster = ClusterView.read(client);
         nameServers = cluster.nameServers();
         permits = new Permits(client, nameServers);
-        waiter = new Waiter(client.clock(), options.timeout(), this::report, this::renewIfDue);
+        waiter = new Waiter(client.poller(), options.timeout(), this::report, this::renewIfDue);
         status = load(cluster);
     }
 
@@ -124,7 +122,7 @@ public final class RollingRestart {
         if (unfinished != null && !unfinished.resumed() && permits.live(SCOPE).isEmpty()) {
             for (Step step : unfinished.status().steps()) {
                 if (!step.done() && !runOf(step.server()).equals(Runs.DOWN)) {
-                    resumeWrites(step.server(), new Waiter(client.clock(), options.timeout(), progress));
+                    resumeWrites(step.server(), new Waiter(client.poller(), options.timeout(), progress));
                 }
             }
         }
@@ -135,7 +133,7 @@ public final class RollingRestart {
         StopRules rules = new StopRules(client, cluster);
         List<String> problems = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        ClusterSnapshot all = ClusterSnapshot.read(Roster.read(client, cluster.nameServers()), true);
+        ClusterSnapshot all = ClusterSnapshot.read(client, cluster.nameServers(), true);
         for (BrokerGroup group : all.groups()) {
             if (!group.hasRegisteredReplica()
                     && status.steps().stream()
@@ -151,7 +149,7 @@ public final class RollingRestart {
             if (unready.isPresent()) {
                 warnings.add(unready.get().reason());
             } else if (rules.needsWritesStopped(server)) {
-                DrainPlan drain = DrainPlan.check(new Discovery(client).broker(server.group()));
+                DrainPlan drain = DrainPlan.check(all.roster().broker(server.group()));
                 drain.problems().forEach(problem -> problems.add(server + ": " + problem));
                 drain.warnings().forEach(warning -> warnings.add(server + ": " + warning));
             } else {
@@ -165,7 +163,7 @@ public final class RollingRestart {
 
     /** Runs to the end, or throws at the first failure. */
     public RestartStatus run() throws InterruptedException {
-        new Waiter(client.clock(), LIFETIME.plusSeconds(5), progress)
+        new Waiter(client.poller(), LIFETIME.plusSeconds(5), progress)
                 .until(() -> renew()
                         ? Optional.empty()
                         : Refusal.forNow("another restart is running, or was interrupted a moment ago"));

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.restart;
 import io.pharos.admin.internal.restart.Permits.Permit;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Poller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -38,13 +39,13 @@ public final class StopCheck {
             if (verdict.refusal() == null || client.clock().monotonicNanos() - start >= wait.toNanos()) {
                 return verdict;
             }
-            pause();
+            pause(client.poller());
         }
     }
 
     /** The time is random, because two callers that ask at the same moment can both be refused. */
-    static void pause() throws InterruptedException {
-        Thread.sleep(ThreadLocalRandom.current().nextInt(MIN_PAUSE_MILLIS, 2 * MIN_PAUSE_MILLIS));
+    static void pause(Poller poller) throws InterruptedException {
+        poller.sleep(Duration.ofMillis(ThreadLocalRandom.current().nextInt(MIN_PAUSE_MILLIS, 2 * MIN_PAUSE_MILLIS)));
     }
 
     /**

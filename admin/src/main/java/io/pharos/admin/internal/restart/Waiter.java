@@ -1,14 +1,14 @@
 package io.pharos.admin.internal.restart;
 
 import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.base.Clock;
+import io.pharos.admin.internal.rpc.Poller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Waits for conditions, and reports what is missing. */
 public final class Waiter {
-    private final Clock clock;
+    private final Poller poller;
     private final Duration timeout;
     private final Consumer<String> progress;
     private final Runnable tick;
@@ -21,13 +21,13 @@ public final class Waiter {
     }
 
     /** The timeout applies to each wait. */
-    public Waiter(Clock clock, Duration timeout, Consumer<String> progress) {
-        this(clock, timeout, progress, () -> {});
+    public Waiter(Poller poller, Duration timeout, Consumer<String> progress) {
+        this(poller, timeout, progress, () -> {});
     }
 
     /** {@code tick} runs before each check, and ends the wait if it throws. */
-    Waiter(Clock clock, Duration timeout, Consumer<String> progress, Runnable tick) {
-        this.clock = clock;
+    Waiter(Poller poller, Duration timeout, Consumer<String> progress, Runnable tick) {
+        this.poller = poller;
         this.timeout = timeout;
         this.progress = progress;
         this.tick = tick;
@@ -39,7 +39,7 @@ public final class Waiter {
 
     /** Throws after the timeout, or at once if the obstacle is permanent. */
     public void until(Condition condition) throws InterruptedException {
-        long start = clock.monotonicNanos();
+        long start = poller.clock().monotonicNanos();
         String reported = "";
         while (true) {
             tick.run();
@@ -50,7 +50,7 @@ public final class Waiter {
             if (obstacle.permanent()) {
                 throw AdminException.rejected(obstacle.reason());
             }
-            if (clock.monotonicNanos() - start >= timeout.toNanos()) {
+            if (poller.clock().monotonicNanos() - start >= timeout.toNanos()) {
                 throw AdminException.rejected("gave up after " + timeout.toSeconds() + " s: " + obstacle.reason());
             }
             // A countdown or an offset in the reason is no news.
@@ -59,7 +59,7 @@ public final class Waiter {
                 reported = kind;
                 progress.accept("waiting: " + obstacle.reason());
             }
-            StopCheck.pause();
+            StopCheck.pause(poller);
         }
     }
 

@@ -48,7 +48,7 @@ public final class AdminClient implements AutoCloseable {
     private static final int MAX_FRAME_BYTES = 128 << 20;
 
     private final AdminConfig config;
-    private final Clock clock;
+    private final Poller poller;
     private final EventLoop timer = new EventLoop("admin-timer");
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> new Thread(task, "admin-worker"));
     private final RemotingClient client;
@@ -65,8 +65,13 @@ public final class AdminClient implements AutoCloseable {
 
     /** With a {@code probeTimeout}, requests to a frozen server fail after about that time, not the whole timeout. */
     public AdminClient(AdminConfig config, Clock clock, @Nullable Duration probeTimeout) {
+        this(config, Poller.blocking(clock), probeTimeout);
+    }
+
+    public AdminClient(AdminConfig config, Poller poller, @Nullable Duration probeTimeout) {
         this.config = config;
-        this.clock = clock;
+        this.poller = poller;
+        Clock clock = poller.clock();
         RemotingClientConfig defaults = RemotingClientConfig.DEFAULT;
         RemotingClientConfig remoting = new RemotingClientConfig(
                 config.timeout(),
@@ -99,7 +104,16 @@ public final class AdminClient implements AutoCloseable {
     }
 
     public Clock clock() {
-        return clock;
+        return poller.clock();
+    }
+
+    public Poller poller() {
+        return poller;
+    }
+
+    /** The timeout of one request. */
+    public Duration timeout() {
+        return config.timeout();
     }
 
     /** Returns the response if its code is SUCCESS or one of {@code acceptedCodes}. */
@@ -176,15 +190,6 @@ public final class AdminClient implements AutoCloseable {
             failures.addAll(result.failures());
         });
         return new Partial<>(values, failures);
-    }
-
-    /** Applies a change to all servers, even if some fail. The function returns what it did. */
-    public <K> List<Outcome> apply(Collection<K> servers, Function<K, String> change) {
-        Partial<Map<K, String>> results = gather(servers, change);
-        List<Outcome> outcomes = new ArrayList<>();
-        results.value().forEach((server, detail) -> outcomes.add(new Outcome(server.toString(), true, detail)));
-        outcomes.addAll(results.failures());
-        return outcomes;
     }
 
     /** Queries one server, and records a failure as {@link #gather} does. */

@@ -1,9 +1,9 @@
 package io.pharos.admin.internal.storage;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and verifies the storage of masters. */
 public final class StorageAdmin {
-    private final Discovery discovery;
+    private final AdminClient client;
 
     public StorageAdmin(AdminClient client) {
-        discovery = new Discovery(client);
+        this.client = client;
     }
 
     /** One broker's status. */
@@ -76,14 +76,13 @@ public final class StorageAdmin {
     }
 
     public Partial<List<Status>> status(Scope scope, @Nullable String topic, int maxTopics) {
-        return discovery
-                .query(scope, broker -> new Status(broker.name(), require(broker, topic, maxTopics)))
+        return Survey.of(client, scope, broker -> new Status(broker.name(), require(broker, topic, maxTopics)))
                 .map(all -> List.copyOf(all.values()));
     }
 
     public Partial<List<Verification>> verify(Scope scope, boolean deep) {
-        return discovery
-                .query(
+        return Survey.of(
+                        client,
                         scope,
                         broker -> new Verification(
                                 broker.name(),

@@ -1,9 +1,12 @@
 package io.pharos.admin.internal.topic;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -17,7 +20,6 @@ import io.pharos.protocol.route.TopicConfig;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +47,7 @@ public final class LiteTopicAdmin {
         if (limit < 1 || limit > ListLiteTopics.MAX_LIMIT) {
             throw AdminException.invalid("--limit must be from 1 to " + ListLiteTopics.MAX_LIMIT);
         }
-        Partial<Map<BrokerClient, TopicConfig>> brokers = locate(scope, topic);
+        Survey<TopicConfig> brokers = locate(scope, topic);
         return client.gather(
                         brokers.value().keySet(),
                         broker -> broker.read(new ListLiteTopics(topic, prefix, limit), ListLiteTopics.Listing::decode))
@@ -53,10 +55,9 @@ public final class LiteTopicAdmin {
                 .plus(brokers.failures());
     }
 
-    private Partial<Map<BrokerClient, TopicConfig>> locate(Scope scope, String topic) {
+    private Survey<TopicConfig> locate(Scope scope, String topic) {
         ResourceNames.checkTopic(topic);
-        Partial<Map<BrokerClient, TopicConfig>> brokers =
-                new Discovery(client).locate(scope, "topic", topic, BrokerClient::topics);
+        Survey<TopicConfig> brokers = Survey.locate(client, scope, "topic", topic, BrokerClient::topics);
         if (!brokers.value().isEmpty() && brokers.value().values().stream().noneMatch(LiteTopics::isParent)) {
             throw AdminException.rejected(LiteTopics.notAParent(topic));
         }
@@ -109,20 +110,19 @@ public final class LiteTopicAdmin {
 
     /** Resets on every broker that has the name. */
     public List<Outcome> reset(Scope scope, ResetLiteOffset request) {
-        Partial<Map<BrokerClient, TopicConfig>> brokers = locate(scope, request.topic());
-        Partial<Map<BrokerClient, Command>> responses = client.gather(
-                        brokers.value().keySet(), broker -> broker.call(request, ResponseCode.QUERY_NOT_FOUND))
-                .plus(brokers.failures());
-        Map<BrokerClient, Command> changed = new LinkedHashMap<>(responses.value());
-        changed.values().removeIf(response -> response.code() != ResponseCode.SUCCESS);
-        if (changed.isEmpty() && responses.failures().isEmpty()) {
+        List<Outcome> outcomes = ChangeExecutor.run(ChangePlan.of(
+                ChangePlan.Kind.ADDITIVE,
+                locate(scope, request.topic()),
+                (broker, topic) -> Step.of(() -> {
+                    Command response = broker.call(request, ResponseCode.QUERY_NOT_FOUND);
+                    return response.code() == ResponseCode.SUCCESS
+                            ? "continues at offset " + response.ext().get(ResetLiteOffset.OFFSET)
+                            : "";
+                })));
+        if (outcomes.isEmpty()) {
             throw AdminException.notFound(
                     "lite topic", request.liteTopic(), List.of(), "see 'pharos lite list " + request.topic() + "'");
         }
-        return new Discovery(client)
-                .change(
-                        new Partial<>(changed, responses.failures()),
-                        (broker, response) ->
-                                "continues at offset " + response.ext().get(ResetLiteOffset.OFFSET));
+        return outcomes;
     }
 }

@@ -3,11 +3,15 @@ package io.pharos.admin.internal.topic;
 import static java.util.Objects.requireNonNull;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -17,6 +21,7 @@ import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.internal.message.TopicType;
+import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.internal.storage.StorageStatus;
 import io.pharos.protocol.route.Permission;
@@ -29,7 +34,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, lists, describes, updates and deletes topics. */
@@ -37,11 +44,9 @@ public final class TopicAdmin {
     private static final int DEFAULT_QUEUES = 8;
 
     private final AdminClient client;
-    private final Discovery discovery;
 
     public TopicAdmin(AdminClient client) {
         this.client = client;
-        this.discovery = new Discovery(client);
     }
 
     /** A topic with its queues summed over all brokers. */
@@ -65,7 +70,7 @@ public final class TopicAdmin {
 
     /** Lists user topics; with {@code all}, also system, retry and dead-letter topics. */
     public Partial<List<Summary>> list(Scope scope, boolean all) {
-        return discovery.query(scope, BrokerClient::topics).map(tables -> {
+        return Survey.of(client, scope, BrokerClient::topics).map(tables -> {
             Map<String, Map<String, TopicConfig>> byTopic = new TreeMap<>();
             tables.forEach((broker, topics) -> topics.forEach((name, topic) -> {
                 if (all || ResourceNames.isUserTopic(name, broker.ref())) {
@@ -78,13 +83,12 @@ public final class TopicAdmin {
         });
     }
 
-    /** The brokers of a scope that have a topic. Throws unless every broker responds, and they are of one cluster. */
-    public Set<BrokerClient> requireOnAllBrokers(Scope scope, String topic) {
-        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
-        // One name server is enough to find the brokers.
-        found.ignoring(client.nameServers()).requireComplete();
-        scope.requireOneCluster(found);
-        return found.value().keySet();
+    /** The brokers of a scope that have a topic. Throws unless they allow a destructive change, and are of one cluster. */
+    public Survey<TopicConfig> requireOnAllBrokers(Scope scope, String topic) {
+        Survey<TopicConfig> found = locate(scope, topic).ignoringNameServers();
+        ChangeExecutor.check(ChangePlan.Kind.DESTRUCTIVE, found);
+        found.requireOneCluster();
+        return found;
     }
 
     /** Throws, suggesting the nearest name, if no broker has the topic. */
@@ -93,19 +97,25 @@ public final class TopicAdmin {
     }
 
     /** The brokers that have a topic. Throws if there is none. */
-    public Partial<Map<BrokerClient, TopicConfig>> locate(Scope scope, String topic) {
+    public Survey<TopicConfig> locate(Scope scope, String topic) {
         ResourceNames.checkTopic(topic);
-        return discovery.locate(scope, "topic", topic, BrokerClient::topics);
+        return Survey.locate(client, scope, "topic", topic, BrokerClient::topics);
     }
 
     /** As {@link #locate} for reading messages, which needs no right to list topics. The settings may be incomplete. */
     public Partial<Map<BrokerClient, TopicConfig>> locateReadable(String topic) {
         ResourceNames.checkTopic(topic);
-        return discovery.locate(Scope.ALL, "topic", topic, broker -> discovery.readableTopics(broker, topic));
+        return Survey.locate(
+                        client,
+                        Scope.ALL,
+                        "topic",
+                        topic,
+                        broker -> new TopicRoutes(client).readableTopics(broker, topic))
+                .partial();
     }
 
     public Partial<List<Placement>> describe(Scope scope, String topic) {
-        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
+        Survey<TopicConfig> found = locate(scope, topic);
         return client.gather(
                         found.value().keySet(),
                         broker -> placement(broker, requireNonNull(found.value().get(broker))))
@@ -117,43 +127,74 @@ public final class TopicAdmin {
     public List<Outcome> create(Scope scope, String topic, TopicChange settings) {
         ResourceNames.checkTopic(topic);
         TopicConfig fresh = settings.applyTo(defaults(topic));
-        Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
-        scope.requireOneCluster(tables);
-        Map<BrokerClient, TopicConfig> elsewhere = holders(scope, tables.value(), topic);
-        return discovery.change(tables, (broker, topics) -> {
-            TopicConfig existing = topics.get(topic);
-            if (existing == null || (TopicExtension.isMissing(topics, topic) && !elsewhere.isEmpty())) {
-                TopicConfig wanted = elsewhere.isEmpty() ? fresh : settings.applyTo(inherited(elsewhere, broker));
-                TopicExtension.extend(
-                        elsewhere.keySet(),
-                        broker,
-                        wanted,
-                        permission -> broker.putTopic(wanted.withPermission(permission)));
-                return "created with " + text(wanted) + retentionText(broker, wanted, settings);
-            }
-            TopicConfig changed = settings.applyTo(existing);
-            if (TopicType.isBatched(existing) != TopicType.isBatched(changed)) {
-                throw AdminException.nameInUse(
-                        "already exists as " + (TopicType.isBatched(existing) ? "a batch" : "an ordinary")
-                                + " topic, and the type cannot change; choose another name");
-            }
-            if (!TopicType.satisfies(existing, changed)) {
-                throw AdminException.nameInUse("already exists with " + text(existing) + "; use 'pharos topic update'");
-            }
-            return "already exists with " + text(existing);
-        });
+        Survey<Map<String, TopicConfig>> tables = Survey.of(client, scope, BrokerClient::topics);
+        tables.requireOneCluster();
+        Map<BrokerClient, TopicConfig> elsewhere = holders(tables, topic);
+        List<BrokerClient> serving = Stream.concat(
+                        elsewhere.keySet().stream(),
+                        tables.value().entrySet().stream()
+                                .filter(table -> TopicExtension.isServing(table.getKey(), table.getValue()))
+                                .map(Map.Entry::getKey))
+                .distinct()
+                .toList();
+        return ChangeExecutor.run(ChangePlan.of(
+                ChangePlan.Kind.ADDITIVE,
+                tables,
+                (broker, topics) -> verified(
+                                broker, topic, settings, () -> createOn(broker, topics, fresh, settings, elsewhere))
+                        .requiringProtectionOf(TopicExtension.isServing(broker, topics) ? List.of() : serving)));
+    }
+
+    /** Apache RocketMQ 4.9 keeps no attributes, so only queues and the permission are read back. */
+    private static Step verified(BrokerClient broker, String topic, TopicChange change, Supplier<String> action) {
+        List<TopicConfig> stored = new ArrayList<>();
+        return Step.of(action)
+                .verifiedBy(
+                        () -> stored.addAll(Stream.ofNullable(broker.topics().get(topic))
+                                .filter(change::hasQueuesAndPermissionOf)
+                                .toList()))
+                .routing(() -> stored);
+    }
+
+    private static String createOn(
+            BrokerClient broker,
+            Map<String, TopicConfig> topics,
+            TopicConfig fresh,
+            TopicChange settings,
+            Map<BrokerClient, TopicConfig> elsewhere) {
+        String topic = fresh.name();
+        TopicConfig existing = topics.get(topic);
+        if (existing == null || (TopicExtension.isMissing(topics, topic) && !elsewhere.isEmpty())) {
+            TopicConfig wanted = elsewhere.isEmpty() ? fresh : settings.applyTo(inherited(elsewhere, broker));
+            TopicExtension.extend(
+                    elsewhere.keySet(),
+                    broker,
+                    wanted,
+                    permission -> broker.putTopic(wanted.withPermission(permission)));
+            return "created with " + text(wanted) + retentionText(broker, wanted, settings);
+        }
+        TopicConfig changed = settings.applyTo(existing);
+        if (TopicType.isBatched(existing) != TopicType.isBatched(changed)) {
+            throw AdminException.nameInUse(
+                    "already exists as " + (TopicType.isBatched(existing) ? "a batch" : "an ordinary")
+                            + " topic, and the type cannot change; choose another name");
+        }
+        if (!TopicType.satisfies(existing, changed)) {
+            throw AdminException.nameInUse("already exists with " + text(existing) + "; use 'pharos topic update'");
+        }
+        return "already exists with " + text(existing);
     }
 
     /** The broker groups of the selected ones' clusters on which a topic is open. */
-    private Map<BrokerClient, TopicConfig> holders(
-            Scope scope, Map<BrokerClient, Map<String, TopicConfig>> selected, String topic) {
-        Set<String> clusters =
-                selected.keySet().stream().map(broker -> broker.ref().cluster()).collect(Collectors.toSet());
-        Map<BrokerClient, Map<String, TopicConfig>> tables = scope.brokers().isEmpty()
-                ? selected
-                : discovery
-                        .query(Scope.ALL, broker -> broker.topics(Set.of(topic)))
-                        .value();
+    private static Map<BrokerClient, TopicConfig> holders(Survey<Map<String, TopicConfig>> selected, String topic) {
+        Set<String> clusters = selected.value().keySet().stream()
+                .map(broker -> broker.ref().cluster())
+                .collect(Collectors.toSet());
+        Map<BrokerClient, Map<String, TopicConfig>> tables =
+                selected.scope().brokers().isEmpty()
+                        ? selected.value()
+                        : Survey.of(selected.members(), Scope.ALL, broker -> broker.topics(Set.of(topic)))
+                                .value();
         Map<BrokerClient, TopicConfig> holders = new LinkedHashMap<>();
         tables.forEach((broker, topics) -> {
             if (clusters.contains(broker.ref().cluster()) && !TopicExtension.isMissing(topics, topic)) {
@@ -221,10 +262,10 @@ public final class TopicAdmin {
         if (!change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
             return List.of();
         }
-        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
+        Survey<TopicConfig> found = locate(scope, topic);
         // A broker that responds only to the update would lose messages without a preview.
-        discovery.requireAllToAccept(found);
-        scope.requireOneCluster(found);
+        ChangeExecutor.check(ChangePlan.Kind.DESTRUCTIVE, found);
+        found.requireOneCluster();
         return found.value().entrySet().stream()
                 .flatMap(on -> preview(on.getKey(), on.getValue(), change).stream())
                 .filter(RetentionPreview::losesMessages)
@@ -264,36 +305,40 @@ public final class TopicAdmin {
 
     /** Changes the topic where it exists, and creates it nowhere. */
     public List<Outcome> update(Scope scope, String topic, TopicChange change) {
-        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
-        scope.requireOneCluster(found);
-        return discovery.change(found, (broker, current) -> {
-            TopicConfig changed = change.applyTo(current);
-            if (change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
-                clearInheritedRetention(broker, current, changed);
-            }
-            broker.putTopic(changed.withAttributes(change.attributes()));
-            return "updated to " + text(changed) + retentionText(broker, changed, change);
-        });
+        Survey<TopicConfig> found = locate(scope, topic);
+        found.requireOneCluster();
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.ADDITIVE,
+                        found,
+                        (broker, current) -> verified(broker, topic, change, () -> {
+                            TopicConfig changed = change.applyTo(current);
+                            if (change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
+                                clearInheritedRetention(broker, current, changed);
+                            }
+                            broker.putTopic(changed.withAttributes(change.attributes()));
+                            return "updated to " + text(changed) + retentionText(broker, changed, change);
+                        }))
+                .changing(Subject.Type.TOPIC.of(topic)));
     }
 
     /** Deletes a topic from all brokers of its cluster, and then its route. */
     public List<Outcome> delete(@Nullable String cluster, String topic) {
         Scope scope = new Scope(cluster, List.of());
-        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
-        // A broker that missed the deletion would give its messages to the name's next owner.
-        discovery.requireAllToAccept(found);
-        scope.requireOneCluster(found);
-        List<Outcome> outcomes = new ArrayList<>(discovery.change(found, (broker, current) -> {
-            if (ResourceNames.isSystemTopic(topic, broker.ref())) {
-                throw AdminException.rejected("a system topic cannot be deleted");
-            }
-            broker.call(new DeleteTopicInBroker(topic));
-            return "deleted";
-        }));
-        if (outcomes.stream().allMatch(Outcome::ok)) {
-            outcomes.addAll(discovery.deleteRoutes(cluster, List.of(topic), "route deleted"));
-        }
-        return outcomes;
+        Survey<TopicConfig> found = locate(scope, topic);
+        found.requireOneCluster();
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.DESTRUCTIVE,
+                        found,
+                        (broker, current) -> Step.of(() -> {
+                                    if (ResourceNames.isSystemTopic(topic, broker.ref())) {
+                                        throw AdminException.rejected("a system topic cannot be deleted");
+                                    }
+                                    broker.call(new DeleteTopicInBroker(topic));
+                                    return "deleted";
+                                })
+                                .verifiedGone(() -> !broker.topics().containsKey(topic)))
+                .thenDeleteRoutes(List.of(topic), "route deleted")
+                .changing(Subject.Type.DELETED_TOPIC.of(topic)));
     }
 
     private static Placement placement(BrokerClient broker, TopicConfig topic) {

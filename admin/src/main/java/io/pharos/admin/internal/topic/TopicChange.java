@@ -46,6 +46,12 @@ public record TopicChange(
         return changed;
     }
 
+    boolean hasQueuesAndPermissionOf(TopicConfig topic) {
+        return (readQueues == null || readQueues == topic.readQueues())
+                && (writeQueues == null || writeQueues == topic.writeQueues())
+                && (permission == null || permission == topic.permission());
+    }
+
     private static void checkQueues(@Nullable Integer count) {
         if (count != null && (count < 1 || count > MAX_QUEUES)) {
             throw AdminException.invalid("the number of queues must be 1 to " + MAX_QUEUES + ", not " + count);

@@ -39,6 +39,12 @@ public final class TopicExtension {
         return existing == null || existing.permission() == CLOSED;
     }
 
+    /** Whether a broker has an open user topic. A group without one is still waiting to be added. */
+    public static boolean isServing(BrokerClient broker, Map<String, TopicConfig> topics) {
+        return topics.keySet().stream()
+                .anyMatch(name -> ResourceNames.isUserTopic(name, broker.ref()) && !isMissing(topics, name));
+    }
+
     /**
      * Creates one topic on a broker group.
      *

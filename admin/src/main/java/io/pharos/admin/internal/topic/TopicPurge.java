@@ -1,12 +1,13 @@
 package io.pharos.admin.internal.topic;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.cluster.ResourceNames;
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -14,6 +15,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.PurgeTopic.Cut;
+import io.pharos.protocol.internal.roster.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,19 +33,17 @@ public final class TopicPurge implements Repair {
     /** The time may come from a host whose clock is ahead of this one. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
-    private final AdminClient client;
-    private final Scope scope;
     private final String topic;
     private final long beforeMillis;
-    private final Map<BrokerClient, List<Cut>> cuts;
+    private final long previewMillis;
+    private final Survey<List<Cut>> cuts;
 
     /** Identifies the previewed topic on each broker. */
     private final Map<String, Long> begun = new ConcurrentHashMap<>();
 
     /** Plans to remove the messages that were stored before a time; all for null. */
     public TopicPurge(AdminClient client, Scope scope, String topic, @Nullable Instant before) {
-        this.client = client;
-        this.scope = scope;
+
         this.topic = topic;
         ResourceNames.checkTopic(topic);
         if (before != null
@@ -53,8 +53,10 @@ public final class TopicPurge implements Repair {
                     + " is in the future, so the purge would remove all messages; check its time zone");
         }
         beforeMillis = before == null ? PurgeTopic.ALL : before.isBefore(Instant.EPOCH) ? 0 : before.toEpochMilli();
-        cuts = client.map(
-                new TopicAdmin(client).requireOnAllBrokers(scope, topic), broker -> send(broker, true, List.of()));
+        cuts = new TopicAdmin(client)
+                .requireOnAllBrokers(scope, topic)
+                .then((broker, config) -> send(broker, true, List.of()));
+        previewMillis = client.clock().wallMillis();
     }
 
     private List<Cut> send(BrokerClient broker, boolean dryRun, List<Long> limits) {
@@ -78,7 +80,7 @@ public final class TopicPurge implements Repair {
     @Override
     public List<Effect> preview() {
         List<Effect> effects = new ArrayList<>();
-        cuts.forEach((broker, queues) -> {
+        cuts.value().forEach((broker, queues) -> {
             for (int queueId = 0; queueId < queues.size(); queueId++) {
                 Cut cut = queues.get(queueId);
                 effects.add(
@@ -91,34 +93,31 @@ public final class TopicPurge implements Repair {
     @Override
     public List<Outcome> apply() {
         Map<String, List<Long>> previewed = new HashMap<>();
-        cuts.forEach((broker, queues) ->
-                previewed.put(broker.name(), queues.stream().map(Cut::to).toList()));
+        cuts.value()
+                .forEach((broker, queues) -> previewed.put(
+                        broker.name(), queues.stream().map(Cut::to).toList()));
         return applyWithin(previewed);
     }
 
     /** Removes no message that an earlier preview did not count. {@code previewed} has its new offsets by broker and queue id. */
     public List<Outcome> applyWithin(Map<String, List<Long>> previewed) {
-        String warning = markRetiredGroups();
-        return client.apply(cuts.keySet(), broker -> {
-            List<Long> limits = previewed.getOrDefault(broker.name(), List.of());
-            if (limits.isEmpty() && !requireNonNull(cuts.get(broker)).isEmpty()) {
-                throw AdminException.rejected("the preview lacks this broker; check the new preview");
-            }
-            return send(broker, false, limits).stream()
-                            .mapToLong(cut -> cut.to() - cut.from())
-                            .sum() + " messages purged" + warning;
-        });
-    }
-
-    /** A retired group would bring its messages back. Returns a warning if the caller may purge, but not change the roster. */
-    private String markRetiredGroups() {
-        String cluster = cuts.keySet().iterator().next().ref().cluster();
-        try {
-            Roster.read(client).markOutdated(new Scope(cluster, scope.brokers()));
-            return "";
-        } catch (AdminException unchanged) {
-            return "; a drained or removed broker group keeps its messages if it returns, because "
-                    + unchanged.getMessage();
-        }
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.DESTRUCTIVE,
+                        cuts,
+                        (broker, planned) -> Step.of(() -> {
+                                    List<Long> limits = previewed.getOrDefault(broker.name(), List.of());
+                                    if (limits.isEmpty() && !planned.isEmpty()) {
+                                        throw AdminException.rejected(
+                                                "the preview lacks this broker; check the new preview");
+                                    }
+                                    return send(broker, false, limits).stream()
+                                                    .mapToLong(cut -> cut.to() - cut.from())
+                                                    .sum()
+                                            + " messages purged";
+                                })
+                                .verifiedBy(() ->
+                                        send(broker, true, previewed.getOrDefault(broker.name(), List.of())).stream()
+                                                .allMatch(cut -> cut.from() == cut.to())))
+                .changing(Subject.Type.PURGED_TOPIC.of(topic), Math.min(beforeMillis, previewMillis + 1)));
     }
 }

@@ -7,7 +7,6 @@ import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Replica.Role;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -37,7 +36,7 @@ class SuccessorTest {
     private static Optional<String> refusal(int id, Set<Integer> full) {
         ClusterView cluster = new ClusterView(
                 List.of(),
-                Map.of(),
+                null,
                 List.of(group("b", full)),
                 List.of(new ControllerAdmin.Voter("c:1", ControllerAdmin.Role.LEADER, null)),
                 List.of());

@@ -1,6 +1,7 @@
 package io.pharos.app.internal.apply;
 
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.app.internal.cli.DestructiveCommand;
@@ -63,8 +64,9 @@ public final class ApplyCommand extends DestructiveCommand {
         warnOfIneffectiveEntries(wanted);
         Credential credential = connection().credential();
         String caller = credential == null ? null : credential.accessKey();
-        List<BrokerState> brokers = BrokerState.read(admin(), new Scope(cluster, List.of()));
-        List<String> missing = BrokerState.missing(admin(), brokers);
+        Survey<BrokerState> survey = BrokerState.read(members(), new Scope(cluster, List.of()));
+        List<BrokerState> brokers = List.copyOf(survey.value().values());
+        List<String> missing = BrokerState.missing(members(), brokers);
         Planner planner = new Planner(admin(), brokers);
         List<Change> changes = new ArrayList<>(planner.plan(wanted, new UserPlanner(overlap, caller)));
         List<Change> deletions = planner.deletions(wanted, caller);
@@ -79,10 +81,12 @@ public final class ApplyCommand extends DestructiveCommand {
             return fail("nothing was changed: fewer read queues or a shorter retention would hide messages of "
                     + subjects(destructive) + "; add --prune to do so");
         }
+        Applier applier = new Applier(survey);
+        applier.check(changes);
         if (!destructive.isEmpty() && !dryRun) {
             confirm("delete or shrink " + subjects(destructive));
         }
-        return finish(changes, missing);
+        return finish(applier, changes, missing);
     }
 
     /** This is no error, because an exported file has the entries of a user that was made a super user later. */
@@ -116,18 +120,25 @@ public final class ApplyCommand extends DestructiveCommand {
     }
 
     /** Stops at the first failure, because later steps may rely on earlier ones. */
-    private int finish(List<Change> changes, List<String> missing) {
+    private int finish(Applier applier, List<Change> changes, List<String> missing) {
         int applied = 0;
         String failure = null;
         while (!dryRun && applied < changes.size() && failure == null) {
             Change change = changes.get(applied);
             try {
-                change.apply().run();
+                applier.apply(change);
                 applied++;
             } catch (AdminException refused) {
                 failure = change.subject() + " on " + change.broker() + " failed: " + refused.getMessage() + ". "
                         + applied + " of " + changes.size()
                         + " changes were made; fix the cause and run the command again";
+            }
+        }
+        if (failure == null && !dryRun) {
+            try {
+                applier.verify(changes);
+            } catch (AdminException unverified) {
+                failure = unverified.getMessage();
             }
         }
         if (failure == null && !missing.isEmpty()) {

@@ -2,22 +2,22 @@ package io.pharos.app.internal.apply;
 
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.quota.QuotaAdmin;
-import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
-import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,24 +38,24 @@ record BrokerState(
      * Throws unless every registered broker responds, because a partial view would give a wrong file or plan. One name server is
      * enough, because brokers register with all.
      */
-    static List<BrokerState> read(AdminClient client, Scope scope) {
-        Partial<Map<BrokerClient, BrokerState>> all = new Discovery(client).query(scope, BrokerState::of);
-        Stream<String> down = Roster.read(client).missing(scope).stream().map(RosterEntry::name);
-        all.ignoring(Stream.concat(client.nameServers().stream(), down).toList())
+    static Survey<BrokerState> read(Roster members, Scope scope) {
+        Survey<BrokerState> all = Survey.of(members, scope, BrokerState::of).ignoringNameServers();
+        all.partial()
+                .ignoring(members.missing(scope).stream().map(RosterEntry::name).toList())
                 .requireComplete();
-        scope.requireOneCluster(all);
-        return List.copyOf(all.value().values());
+        all.requireOneCluster();
+        return all;
     }
 
     /** A sentence for each group of these brokers' cluster that is down, and was not drained. */
-    static List<String> missing(AdminClient client, List<BrokerState> present) {
+    static List<String> missing(Roster members, List<BrokerState> present) {
         String cluster = present.isEmpty() ? null : present.get(0).broker.ref().cluster();
-        return Roster.read(client).failures(new Scope(cluster, List.of())).stream()
+        return members.failures(new Scope(cluster, List.of())).stream()
                 .map(Outcome::detail)
                 .toList();
     }
 
-    private static BrokerState of(BrokerClient broker) {
+    static BrokerState of(BrokerClient broker) {
         Map<String, TopicConfig> topics = new TreeMap<>(broker.topics());
         topics.keySet().removeIf(topic -> !ResourceNames.isUserTopic(topic, broker.ref()));
         Map<String, GroupConfig> groups = new TreeMap<>(broker.groups());
@@ -76,5 +76,15 @@ record BrokerState(
 
     Map<QuotaSubject, Quota> quotasOrNone() {
         return quotas == null ? Map.of() : quotas;
+    }
+
+    Set<Subject> subjects() {
+        return Stream.of(
+                        topics.keySet().stream().map(Subject.Type.TOPIC::of),
+                        groups.keySet().stream().map(Subject.Type.GROUP::of),
+                        users.keySet().stream().map(Subject.Type.USER::of),
+                        quotasOrNone().keySet().stream().map(QuotaAdmin::subjectOf))
+                .flatMap(subjects -> subjects)
+                .collect(Collectors.toSet());
     }
 }

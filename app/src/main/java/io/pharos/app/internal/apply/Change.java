@@ -1,5 +1,6 @@
 package io.pharos.app.internal.apply;
 
+import io.pharos.protocol.internal.roster.Subject;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
  * @param broker the group that it changes; {@code all} for the deletion of a topic or a consumer group
  * @param destructive whether it deletes something, or hides messages
  */
-record Change(Kind action, String subject, String broker, String detail, boolean destructive, Runnable apply) {
+record Change(Kind action, Subject target, String broker, String detail, boolean destructive, Runnable apply) {
     enum Kind {
         CREATE("+"),
         UPDATE("~"),
@@ -27,12 +28,16 @@ record Change(Kind action, String subject, String broker, String detail, boolean
     /** For JSON output. */
     record View(Kind action, String subject, String broker, String detail) {}
 
+    String subject() {
+        return target.type() == Subject.Type.QUOTA ? "quota of " + target.name() : target.toString();
+    }
+
     View view() {
-        return new View(action, subject, broker, detail);
+        return new View(action, subject(), broker, detail);
     }
 
     String line() {
-        return action.symbol + " " + subject + " on " + broker + (detail.isEmpty() ? "" : ": " + detail);
+        return action.symbol + " " + subject() + " on " + broker + (detail.isEmpty() ? "" : ": " + detail);
     }
 
     /** The settings that differ, such as {@code queues 4 -> 8}. Empty if none does. */

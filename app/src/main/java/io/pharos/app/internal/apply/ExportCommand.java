@@ -22,14 +22,16 @@ public final class ExportCommand extends ClientCommand {
 
     @Override
     protected int run() {
-        List<BrokerState> brokers = BrokerState.read(admin(), new Scope(cluster, List.of()));
+        List<BrokerState> brokers = List.copyOf(BrokerState.read(members(), new Scope(cluster, List.of()))
+                .value()
+                .values());
         Map<String, Object> file = new Exporter(brokers, output()::notice).export();
         if (output().isJson()) {
             output().json(file);
         } else {
             Exporter.toYaml(file).lines().forEach(line -> commandLine().getOut().println(Terminal.safeJson(line)));
         }
-        List<String> missing = BrokerState.missing(admin(), brokers);
+        List<String> missing = BrokerState.missing(members(), brokers);
         return missing.isEmpty()
                 ? DONE
                 : fail("the file is incomplete: " + String.join("; ", missing) + ". Start it, and export again");

@@ -2,9 +2,8 @@ package io.pharos.app.internal.apply;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ResourceNames;
-import io.pharos.admin.internal.cluster.Roster;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -23,6 +22,7 @@ import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -52,8 +52,7 @@ final class Planner {
             file.groups().forEach((name, group) -> select(group).forEach(broker -> planGroup(broker, name, group)));
         }
         if (file.users() != null) {
-            users.plan(brokers, file.users().values())
-                    .forEach(change -> changes.add(change.action() == Change.Kind.CREATE ? change : revoking(change)));
+            changes.addAll(users.plan(brokers, file.users().values()));
         }
         if (file.quotas() != null) {
             file.quotas().values().forEach(limits -> brokers.forEach(broker -> planQuota(broker, limits)));
@@ -70,43 +69,32 @@ final class Planner {
         List<Change> deletions = new ArrayList<>();
         unlisted(file.topics(), brokers, BrokerState::topics)
                 .forEach(topic -> deletions.add(deletion(
-                        "topic " + topic,
+                        Subject.Type.TOPIC.of(topic),
                         "all",
                         "with its messages",
                         () -> require(new TopicAdmin(client).delete(cluster, topic)))));
         unlisted(file.groups(), brokers, BrokerState::groups)
                 .forEach(group -> deletions.add(deletion(
-                        "group " + group,
+                        Subject.Type.GROUP.of(group),
                         "all",
                         "with its offsets and dead letters",
                         () -> require(new GroupAdmin(client).delete(cluster, group)))));
         for (BrokerState broker : brokers) {
             unlisted(file.quotas(), List.of(broker), BrokerState::quotasOrNone)
                     .forEach(subject -> deletions.add(deletion(
-                            "quota of " + subject,
+                            QuotaAdmin.subjectOf(subject),
                             broker.name(),
                             "",
                             () -> broker.broker().call(new DeleteQuota(subject, Set.of())))));
             unlisted(file.users(), List.of(broker), BrokerState::users)
                     .filter(user -> !user.equals(caller))
-                    .forEach(user -> deletions.add(revoking(deletion(
-                            "user " + user,
+                    .forEach(user -> deletions.add(deletion(
+                            Subject.Type.USER.of(user),
                             broker.name(),
                             "",
-                            () -> broker.broker().call(UserRequest.of(UserRequest.Kind.DELETE, user))))));
+                            () -> broker.broker().call(UserRequest.of(UserRequest.Kind.DELETE, user)))));
         }
         return deletions;
-    }
-
-    /** Records that the retired broker groups miss a change of a user. */
-    private Change revoking(Change change) {
-        return new Change(
-                change.action(), change.subject(), change.broker(), change.detail(), change.destructive(), () -> {
-                    Roster.read(client)
-                            .markOutdated(
-                                    new Scope(brokers.get(0).broker().ref().cluster(), List.of()));
-                    change.apply().run();
-                });
     }
 
     private static <K extends Comparable<K>> Stream<K> unlisted(
@@ -120,7 +108,7 @@ final class Planner {
                         .sorted();
     }
 
-    private static Change deletion(String subject, String broker, String detail, Runnable apply) {
+    private static Change deletion(Subject subject, String broker, String detail, Runnable apply) {
         return new Change(Change.Kind.DELETE, subject, broker, detail, true, apply);
     }
 
@@ -148,7 +136,7 @@ final class Planner {
     }
 
     private void add(
-            String subject,
+            Subject subject,
             String remark,
             BrokerState broker,
             Map<String, Object> before,
@@ -186,7 +174,7 @@ final class Planner {
                     .invalid("the " + TopicType.ATTRIBUTE + " of " + name + " cannot change; create a new topic");
         }
         add(
-                "topic " + name,
+                Subject.Type.TOPIC.of(name),
                 after.writeQueues() > after.readQueues()
                         ? " (warning: with more write queues than read queues, some messages are never consumed)"
                         : "",
@@ -249,7 +237,7 @@ final class Planner {
                         settings.applyTo(before).withAttributes(edits(before.attributes(), settings.attributes())));
         GroupConfig after = wanted.source().checked(() -> request.following(before));
         add(
-                "group " + name,
+                Subject.Type.GROUP.of(name),
                 "",
                 broker,
                 existing == null ? Map.of() : GroupSettings.describe(existing),
@@ -266,11 +254,18 @@ final class Planner {
         Quota after = wanted.quota();
         Quota before = broker.quotasOrNone().getOrDefault(after.subject(), new Quota(after.subject(), Map.of()));
         Set<Limit> removed = before.without(after.limits().keySet()).limits().keySet();
-        add("quota of " + after.subject(), "", broker, Exporter.limits(before), Exporter.limits(after), false, () -> {
-            broker.broker().call(new SetQuota(after));
-            if (!removed.isEmpty()) {
-                broker.broker().call(new DeleteQuota(after.subject(), removed));
-            }
-        });
+        add(
+                QuotaAdmin.subjectOf(after.subject()),
+                "",
+                broker,
+                Exporter.limits(before),
+                Exporter.limits(after),
+                false,
+                () -> {
+                    broker.broker().call(new SetQuota(after));
+                    if (!removed.isEmpty()) {
+                        broker.broker().call(new DeleteQuota(after.subject(), removed));
+                    }
+                });
     }
 }

@@ -3,6 +3,7 @@ package io.pharos.app.internal.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -59,6 +60,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     boolean help;
 
     private @Nullable AdminClient admin;
+    private @Nullable Roster members;
 
     @Override
     public final Integer call() throws InterruptedException {
@@ -93,6 +95,14 @@ public abstract class ClientCommand implements Callable<Integer> {
             admin = new AdminClient(connection(), Clock.system());
         }
         return admin;
+    }
+
+    /** The members of the cluster, as they were when the command first needed them. */
+    protected final Roster members() {
+        if (members == null) {
+            members = Roster.read(admin());
+        }
+        return members;
     }
 
     protected final Output output() {

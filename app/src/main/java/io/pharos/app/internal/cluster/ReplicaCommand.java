@@ -48,12 +48,12 @@ public final class ReplicaCommand extends CommandGroup {
             if (replica == null) {
                 confirm("forget " + broker + ", and which of its replicas have all its messages");
                 admin.removeGroup(addresses, broker);
-                Roster roster = Roster.read(admin());
+                Roster roster = members();
                 if (roster.isMember(broker)) {
                     roster.remove(broker);
                 }
             } else {
-                admin.remove(addresses, broker, replica);
+                admin.remove(members(), addresses, broker, replica);
             }
             if (output().isJson()) {
                 output().json(Map.of("removed", new Removed(broker, replica)));

@@ -1,8 +1,9 @@
 package io.pharos.app.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.drain.GroupAddition;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -58,7 +59,7 @@ public final class AddBrokerCommand extends DestructiveCommand {
         } else if (hasLostStore && !acceptStore) {
             output().notice("warning: " + broker + " has another store than before; see 'pharos doctor'");
         }
-        BrokerClient target = new Discovery(admin()).broker(broker);
+        BrokerClient target = Survey.one(admin(), broker);
         if (acceptStore
                 && roster.groups().values().stream()
                         .noneMatch(other -> !other.name().equals(broker)
@@ -67,7 +68,7 @@ public final class AddBrokerCommand extends DestructiveCommand {
             return output().outcomes(List.of(new Outcome(broker, true, "there is no other broker group to copy from")));
         }
         GroupAddition plan = GroupAddition.plan(target);
-        if (new Discovery(admin()).isWriteStopped(target)) {
+        if (new TopicRoutes(admin()).isWriteStopped(target)) {
             output().notice("warning: " + broker
                     + " is read-only or fenced, and gets no messages; after a drain, run 'pharos undrain " + broker
                     + "'");

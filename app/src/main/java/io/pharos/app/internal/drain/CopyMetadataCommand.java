@@ -1,6 +1,5 @@
 package io.pharos.app.internal.drain;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.drain.MetadataCopy;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -28,10 +27,9 @@ public final class CopyMetadataCommand extends ClientCommand {
 
     @Override
     protected int run() {
-        Discovery discovery = new Discovery(admin());
         return output().report(
                         "copied",
-                        MetadataCopy.copy(discovery.broker(from), discovery.broker(to), dryRun),
+                        MetadataCopy.copy(members().broker(from), members().broker(to), dryRun),
                         copied -> print(output(), copied, to, dryRun));
     }
 

@@ -1,6 +1,5 @@
 package io.pharos.app.internal.drain;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.drain.Blocker;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
@@ -58,7 +57,7 @@ public final class DrainCommand extends DestructiveCommand {
             throw usage("Missing required parameter: 'BROKER'");
         }
         DrainOptions options = verdict.get(handover, force);
-        Drain drain = new Drain(new Discovery(admin()).broker(broker), options);
+        Drain drain = new Drain(members().broker(broker), options);
         DrainPlan plan = drain.plan();
         plan.warnings().forEach(warning -> output().notice("warning: " + warning));
         if (dryRun) {

@@ -1,7 +1,6 @@
 package io.pharos.app.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
@@ -32,7 +31,7 @@ final class DrainStatusCommand extends ClientCommand {
         DrainOptions options = verdict.get(false, false);
         Partial<List<BrokerClient>> brokers = broker == null
                 ? StopWrite.stoppedBrokers(admin())
-                : new Partial<>(List.of(new Discovery(admin()).broker(broker)), List.of());
+                : new Partial<>(List.of(members().broker(broker)), List.of());
         List<DrainStatus> statuses = new ArrayList<>();
         for (BrokerClient draining : brokers.value()) {
             try (ProgressView progress =

@@ -28,7 +28,7 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
 
     @Override
     protected int run() throws IOException {
-        Roster roster = Roster.read(admin());
+        Roster roster = members();
         if (!roster.isKept()) {
             new Partial<>(roster, roster.unreachable()).requireComplete();
             throw AdminException.rejected("these name servers keep no roster, so there is nothing to remove");

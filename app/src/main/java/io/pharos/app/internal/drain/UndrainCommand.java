@@ -1,6 +1,5 @@
 package io.pharos.app.internal.drain;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.drain.StopWrite;
 import io.pharos.app.internal.cli.ClientCommand;
 import picocli.CommandLine.Command;
@@ -17,6 +16,6 @@ public final class UndrainCommand extends ClientCommand {
 
     @Override
     protected int run() {
-        return output().outcomes(new StopWrite(new Discovery(admin()).broker(broker)).resume());
+        return output().outcomes(new StopWrite(members().broker(broker)).resume(members()));
     }
 }

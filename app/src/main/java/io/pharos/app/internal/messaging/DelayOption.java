@@ -1,8 +1,8 @@
 package io.pharos.app.internal.messaging;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.internal.cli.Times;
@@ -38,10 +38,9 @@ final class DelayOption {
         if (allHaveTimers(admin)) {
             return message -> message.withDelay(delay);
         }
-        Set<Integer> levels = new Discovery(admin)
-                .query(Scope.ALL, BrokerClient::delayLevels).value().values().stream()
-                        .map(table -> levelOf(delay, table))
-                        .collect(Collectors.toSet());
+        Set<Integer> levels = Survey.of(admin, Scope.ALL, BrokerClient::delayLevels).value().values().stream()
+                .map(table -> levelOf(delay, table))
+                .collect(Collectors.toSet());
         if (levels.size() != 1) {
             throw AdminException.rejected(
                     "the brokers' delay levels differ or cannot be read; give --delay a level number");
@@ -51,10 +50,8 @@ final class DelayOption {
 
     /** A broker would use its last level for a higher number, which was probably meant as seconds. */
     private static int requireLevel(int level, AdminClient admin) {
-        for (DelayLevels table : new Discovery(admin)
-                .query(Scope.ALL, BrokerClient::delayLevels)
-                .value()
-                .values()) {
+        for (DelayLevels table :
+                Survey.of(admin, Scope.ALL, BrokerClient::delayLevels).value().values()) {
             if (level > table.count()) {
                 throw AdminException.invalid("--delay: a number is a delay level, and the last one is " + table.count()
                         + "; for a duration, add a unit, such as " + level + "s");
@@ -84,10 +81,8 @@ final class DelayOption {
     }
 
     private static boolean allHaveTimers(AdminClient admin) {
-        Collection<Duration> limits = new Discovery(admin)
-                .query(Scope.ALL, BrokerClient::maxTimerDelay)
-                .value()
-                .values();
+        Collection<Duration> limits =
+                Survey.of(admin, Scope.ALL, BrokerClient::maxTimerDelay).value().values();
         return !limits.isEmpty() && limits.stream().noneMatch(Duration::isZero);
     }
 

@@ -1,6 +1,5 @@
 package io.pharos.app.internal.mirror;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -72,7 +71,7 @@ public final class MirrorCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            new Discovery(admin()).broker(broker).call(new RemoveStandby(address));
+            members().broker(broker).call(new RemoveStandby(address));
             if (output().isJson()) {
                 output().json(new TreeMap<>(Map.of("broker", broker, "removed", address)));
             } else {

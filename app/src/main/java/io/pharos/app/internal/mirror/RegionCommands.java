@@ -1,6 +1,5 @@
 package io.pharos.app.internal.mirror;
 
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.Promotion;
 import io.pharos.admin.internal.mirror.RegionChanges;
@@ -102,7 +101,7 @@ final class RegionCommands {
         }
 
         private void warnOfUnmirrored(Partial<List<Mirror>> found) {
-            Set<String> others = new TreeSet<>(Roster.read(admin()).registered());
+            Set<String> others = new TreeSet<>(members().registered());
             found.value().forEach(group -> others.remove(group.name()));
             found.failures().forEach(missed -> others.remove(missed.target()));
             others.forEach(

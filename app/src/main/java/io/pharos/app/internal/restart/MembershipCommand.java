@@ -12,7 +12,7 @@ abstract class MembershipCommand extends ClientCommand {
     private Duration wait = Duration.ofMinutes(10);
 
     final Waiter waiter() {
-        return new Waiter(admin().clock(), wait, output()::line);
+        return new Waiter(admin().poller(), wait, output()::line);
     }
 
     /** Prints the setting that servers which are installed later need. */

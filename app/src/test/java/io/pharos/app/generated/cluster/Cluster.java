@@ -2,9 +2,8 @@ package io.pharos.app.generated.cluster;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.route.ClusterInfo;
 import java.time.Duration;
@@ -145,9 +144,9 @@ public abstract class Cluster implements AutoCloseable {
     /** Waits until a group has a master that every name server knows. */
     void awaitServing(String broker) {
         Patience.until("group " + broker + " is in the routes", () -> {
-            Partial<Map<String, ClusterInfo>> views = new Discovery(admin()).views();
-            return views.value().keySet().containsAll(nameServers())
-                    && views.value().values().stream()
+            Map<String, ClusterInfo> views = Roster.read(admin()).views();
+            return views.keySet().containsAll(nameServers())
+                    && views.values().stream()
                             .allMatch(view -> masterAddress(broker)
                                     .equals(view.brokers()
                                             .get(broker)
@@ -167,10 +166,9 @@ public abstract class Cluster implements AutoCloseable {
     private void awaitListed(Node node, boolean isListed) {
         Patience.until(
                 "the slave has come or gone",
-                () -> new Discovery(admin())
-                        .views().value().values().stream()
-                                .allMatch(view ->
-                                        view.brokers().get("a").addresses().containsValue(node.address()) == isListed));
+                () -> Roster.read(admin()).views().values().stream()
+                        .allMatch(
+                                view -> view.brokers().get("a").addresses().containsValue(node.address()) == isListed));
     }
 
     /** An entry of a broker's runtime info; empty if it has none. */

@@ -40,6 +40,7 @@ final class Servers implements AutoCloseable {
     private final List<NameServer> nameServers = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
     private final Clock clock;
+    private final String deadNameServer = "127.0.0.1:" + TestPorts.reserve();
     private AdminClient admin;
     private int nodesAdded;
 
@@ -66,6 +67,9 @@ final class Servers implements AutoCloseable {
                 parse(NO_TIMEOUTS + ownCredential() + " listenPort=" + TestPorts.reserve() + " " + settings);
         flags.put(
                 "dataDir", directory.resolve("nameserver" + nameServers.size()).toString());
+        if (outage == Outage.NAME_SERVER) {
+            flags.put("peers", deadNameServer);
+        }
         try {
             nameServers.add(
                     NameServer.start(NameServerConfig.reader().flags(flags).build(), clock));
@@ -128,7 +132,7 @@ final class Servers implements AutoCloseable {
         if (admin == null) {
             List<String> addresses = new ArrayList<>(nameServers());
             if (outage == Outage.NAME_SERVER) {
-                addresses.add(0, "127.0.0.1:" + TestPorts.reserve());
+                addresses.add(0, deadNameServer);
             }
             admin = new AdminClient(new AdminConfig(addresses, Patience.LONG, null, credential()), clock);
         }

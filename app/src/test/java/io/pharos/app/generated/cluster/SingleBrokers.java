@@ -1,6 +1,6 @@
 package io.pharos.app.generated.cluster;
 
-import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Roster;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,9 +43,8 @@ final class SingleBrokers extends Cluster {
         nodes.get(broker).stop();
         Patience.until(
                 "group " + broker + " has left the routes",
-                () -> new Discovery(admin())
-                        .views().value().values().stream()
-                                .noneMatch(view -> view.brokers().containsKey(broker)));
+                () -> Roster.read(admin()).views().values().stream()
+                        .noneMatch(view -> view.brokers().containsKey(broker)));
     }
 
     @Override

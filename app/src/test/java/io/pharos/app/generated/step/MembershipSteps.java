@@ -1,6 +1,5 @@
 package io.pharos.app.generated.step;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.GroupAddition;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -34,7 +33,7 @@ public final class MembershipSteps {
             if (!world.isUp(broker)) {
                 world.cluster.start(broker);
             }
-            World.complete(GroupAddition.plan(new Discovery(world.admin()).broker(broker))
+            World.complete(GroupAddition.plan(Roster.read(world.admin()).broker(broker))
                     .run(false));
             world.model.topics().forEach(topic -> world.model.extend(topic, broker));
             world.reconnect();

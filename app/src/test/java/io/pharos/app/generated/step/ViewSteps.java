@@ -1,7 +1,7 @@
 package io.pharos.app.generated.step;
 
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
@@ -361,7 +361,7 @@ public final class ViewSteps {
         @Override
         public void check(World world) {
             DrainOptions options = new DrainOptions(false, true, Set.of(), Set.of(), DrainOptions.DEFAULT_QUIET_PERIOD);
-            Set<Blocker.Kind> kinds = new Drain(new Discovery(world.admin()).broker(broker), options)
+            Set<Blocker.Kind> kinds = new Drain(Roster.read(world.admin()).broker(broker), options)
                     .inspect().blockers().stream().map(Blocker::kind).collect(Collectors.toSet());
             Set<Send.Timing> waiting = world.model.deferred().pending().stream()
                     .map(Deferred::send)

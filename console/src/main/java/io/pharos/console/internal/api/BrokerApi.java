@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.javalin.http.HandlerType;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainPlan;
@@ -97,6 +97,6 @@ final class BrokerApi {
     }
 
     private static BrokerClient broker(AdminClient client, Input input) {
-        return new Discovery(client).broker(input.path("broker"));
+        return Survey.one(client, input.path("broker"));
     }
 }

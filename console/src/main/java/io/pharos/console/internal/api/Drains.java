@@ -4,8 +4,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
-import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
@@ -88,7 +89,7 @@ final class Drains implements AutoCloseable {
         if (job != null) {
             return new View(true, job.status, null);
         }
-        if (!new Discovery(broker.client()).isWriteStopped(broker)) {
+        if (!new TopicRoutes(broker.client()).isWriteStopped(broker)) {
             // A drain that stopped no writes has failed; any other was undone.
             Observer last = observers
                     .asMap()
@@ -108,7 +109,7 @@ final class Drains implements AutoCloseable {
     synchronized List<Outcome> undo(BrokerClient broker) {
         cancel(broker);
         observers.invalidate(broker.ref());
-        return new StopWrite(broker).resume();
+        return new StopWrite(broker).resume(Roster.read(broker.client()));
     }
 
     private void cancel(BrokerClient broker) {

@@ -91,7 +91,7 @@ final class TopicApi {
             throw new ApiException(400, null, "give at least one setting to change");
         }
         topics.requireExists(name);
-        Input.check(scopeField(input), () -> scope(input).requireOneCluster(topics.locate(scope(input), name)));
+        Input.check(scopeField(input), () -> topics.locate(scope(input), name).requireOneCluster());
         if (Input.at("writeQueues", () -> topics.removesReadQueues(scope(input), name, change))
                 && !input.flag("force")) {
             throw new ApiException(

@@ -1,8 +1,8 @@
-package io.pharos.admin.internal.access;
+package io.pharos.admin.internal.cluster;
 
-import io.pharos.admin.internal.cluster.KeyValues;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -50,6 +50,26 @@ public record AccessSettings(KeyValues config) {
             addIfLost(keys, other, strict.get(0), it -> it.is(strict.get(0), strict.get(1)));
         }
         return keys.stream().map(key -> key + "=" + value(key)).toList();
+    }
+
+    /**
+     * Why a broker must not get the topics of others; empty if it protects them as well as any of these does.
+     *
+     * @param onlyClients whether the settings for brokers and operators may differ
+     */
+    public Optional<String> refusal(List<AccessSettings> others, boolean onlyClients) {
+        // Apache RocketMQ has no such settings, so a move back to it would be impossible.
+        boolean ignoresServers = onlyClients || !config.has("clientSigned");
+        List<List<String>> laxer = others.stream()
+                .map(other -> laxerThan(other).stream()
+                        .filter(setting -> !(ignoresServers && setting.matches("(broker|operator|proxy).*")))
+                        .toList())
+                .toList();
+        return laxer.isEmpty() || laxer.stream().anyMatch(List::isEmpty)
+                ? Optional.empty()
+                : Optional.of(config.server()
+                        + " would admit callers that the other broker groups deny, because it has "
+                        + String.join(", ", laxer.get(0)) + "; give it their security settings, and restart it");
     }
 
     private List<String> laxerForUsers(AccessSettings other) {

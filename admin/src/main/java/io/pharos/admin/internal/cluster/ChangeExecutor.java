@@ -1,0 +1,164 @@
+package io.pharos.admin.internal.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Applies a {@link ChangePlan}. It checks the members and their protection, makes the change, reads the effect back from each
+ * broker and name server, and records which broker groups have missed it.
+ */
+public final class ChangeExecutor {
+    private final ChangePlan plan;
+    private final AdminClient client;
+
+    private ChangeExecutor(ChangePlan plan) {
+        this.plan = plan;
+        client = plan.client();
+    }
+
+    /** Returns an outcome for each step, and a failure for each member that the plan lacks. Throws if the change must not start. */
+    public static List<Outcome> run(ChangePlan plan) {
+        ChangeExecutor executor = new ChangeExecutor(plan);
+        Survey<?> survey = plan.survey();
+        if (survey == null) {
+            return executor.applyPhases();
+        }
+        check(plan.kind(), survey);
+        AbsentGroups absent = new AbsentGroups(plan, survey);
+        absent.beforeChange();
+        List<Outcome> outcomes = executor.applyPhases();
+        outcomes.addAll(survey.failures());
+        return absent.afterChange(outcomes);
+    }
+
+    /** As {@link #run}, but throws unless every step has succeeded. */
+    public static void require(ChangePlan plan) {
+        run(plan).stream().filter(outcome -> !outcome.ok()).findFirst().ifPresent(failure -> {
+            throw AdminException.rejected(failure.detail());
+        });
+    }
+
+    /** Throws if the members do not allow a change of this kind. A preview calls it, so that it fails as the change would. */
+    public static void check(ChangePlan.Kind kind, Survey<?> survey) {
+        if (kind != ChangePlan.Kind.DESTRUCTIVE) {
+            return;
+        }
+        survey.requireComplete();
+        Set<String> names =
+                survey.value().keySet().stream().map(BrokerClient::name).collect(Collectors.toSet());
+        // A snapshot needs rights that the change may not, so it is read only if there is a reason.
+        if (names.size() < 2 || names.stream().noneMatch(survey.members()::lacksReplica)) {
+            return;
+        }
+        // A group under a controller responds to queries while it lacks replicas, but stores no change.
+        for (BrokerGroup group : ClusterSnapshot.read(survey.members(), false).groups()) {
+            if (names.contains(group.name())
+                    && !group.controllers().isEmpty()
+                    && group.sends().status() == Verdict.Status.TOO_FEW_REPLICAS) {
+                throw new AdminException(
+                        AdminException.Kind.UNREACHABLE,
+                        "nothing was changed, because " + group.name() + " "
+                                + group.sends().reason() + "; start its replicas");
+            }
+        }
+    }
+
+    private List<Outcome> applyPhases() {
+        List<Outcome> outcomes = new ArrayList<>();
+        for (Map<String, Step> phase : plan.phases()) {
+            Partial<Map<String, String>> results =
+                    client.gather(phase.keySet(), server -> apply(server, requireNonNull(phase.get(server))));
+            results.value().forEach((server, detail) -> {
+                if (!detail.isEmpty()) {
+                    outcomes.add(new Outcome(server, true, detail));
+                }
+            });
+            if (outcomes.addAll(results.failures())) {
+                break;
+            }
+        }
+        return outcomes;
+    }
+
+    private String apply(String server, Step step) {
+        Survey<?> survey = plan.survey();
+        if (!step.protectedAs().isEmpty()) {
+            requireProtection(requireNonNull(survey).members().broker(server), step.protectedAs());
+        }
+        String done = step.action().get();
+        BooleanSupplier effect = () -> unlessDenied(step.effect()::getAsBoolean, true);
+        if (step.isDeletion()) {
+            return effect.getAsBoolean()
+                    ? done
+                    : done + "; it exists again, so a running client has probably created it";
+        }
+        if (!client.poller().until(client.timeout(), effect)) {
+            throw AdminException.rejected("the server accepted the change (" + done
+                    + "), but does not show it; check whether another tool changes the same");
+        }
+        if (survey != null) {
+            awaitRoutes(survey.members(), server, unlessDenied(step.routes(), List.of()));
+        }
+        return done;
+    }
+
+    private static void requireProtection(BrokerClient broker, List<BrokerClient> others) {
+        unlessDenied(
+                        () -> new AccessSettings(broker.config())
+                                .refusal(
+                                        others.stream()
+                                                .map(other -> new AccessSettings(other.config()))
+                                                .toList(),
+                                        true),
+                        Optional.<String>empty())
+                .ifPresent(reason -> {
+                    throw AdminException.rejected(reason);
+                });
+    }
+
+    /** A broker responds before it has registered a change. A name server that stops responding gets it when it returns. */
+    private void awaitRoutes(Roster members, String broker, Collection<TopicConfig> topics) {
+        if (topics.isEmpty()) {
+            return;
+        }
+        TopicRoutes routes = new TopicRoutes(client);
+        client.gather(
+                        members.addressesOf(broker).keySet(),
+                        address -> topics.stream()
+                                .filter(topic -> !client.poller()
+                                        .until(client.timeout(), () -> routes.lists(address, broker, topic)))
+                                .findFirst())
+                .value()
+                .forEach((address, missing) -> missing.ifPresent(topic -> {
+                    throw AdminException.rejected("topic " + topic.name() + " is changed, but name server " + address
+                            + " lacks its new route; see 'pharos explain " + topic.name() + "'");
+                }));
+    }
+
+    /** The right to change something does not include the right to read it, and a change may end the caller's own rights. */
+    private static <T> T unlessDenied(Supplier<T> query, T otherwise) {
+        try {
+            return query.get();
+        } catch (AdminException failure) {
+            if (failure.hasCode(ResponseCode.NO_PERMISSION)) {
+                return otherwise;
+            }
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.pharos.admin.internal.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.protocol.internal.roster.Subject;
+import io.pharos.protocol.namesrv.DeleteTopic;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of the cluster, which only {@link ChangeExecutor} applies.
+ *
+ * @param survey from which it was made; null if it concerns only the servers that it names
+ * @param phases the steps by broker group or address. A phase runs in parallel, and only if the previous one has succeeded
+ * @param missed what to record for the broker groups that miss the change, with its time in epoch milliseconds
+ */
+public record ChangePlan(
+        AdminClient client,
+        Kind kind,
+        @Nullable Survey<?> survey,
+        List<Map<String, Step>> phases,
+        Map<Subject, Long> missed) {
+
+    /** Decides what a broker group that is down means for the change. */
+    public enum Kind {
+        /** Applied wherever it can be. A member that misses it is a failure. */
+        ADDITIVE,
+        /** The same for a change that may take a right away. A retired group that misses it becomes outdated. */
+        REVOKING,
+        /** Removes or skips messages, so it starts only if every member can make it. */
+        DESTRUCTIVE
+    }
+
+    /** One step for each broker that has responded. */
+    public static <T> ChangePlan of(Kind kind, Survey<T> survey, BiFunction<BrokerClient, T, Step> step) {
+        Map<String, Step> steps = new LinkedHashMap<>();
+        survey.value().forEach((broker, value) -> steps.put(broker.name(), step.apply(broker, value)));
+        return new ChangePlan(survey.members().client(), kind, survey, List.of(steps), Map.of());
+    }
+
+    /** One step for each of some servers. */
+    public static ChangePlan onServers(AdminClient client, Collection<String> servers, Function<String, Step> step) {
+        return new ChangePlan(client, Kind.ADDITIVE, null, List.of(), Map.of()).then(servers, step);
+    }
+
+    /** One step for each name server. */
+    public static ChangePlan onNameServers(AdminClient client, Function<String, Step> step) {
+        return onServers(client, client.nameServers(), step);
+    }
+
+    /** With one more phase. */
+    public ChangePlan then(Collection<String> servers, Function<String, Step> step) {
+        Map<String, Step> steps = new LinkedHashMap<>();
+        servers.forEach(server -> steps.put(server, step.apply(server)));
+        return new ChangePlan(
+                client,
+                kind,
+                survey,
+                Stream.concat(phases.stream(), Stream.of(steps)).toList(),
+                missed);
+    }
+
+    /**
+     * Removes routes after the brokers have deleted the topics. With a roster, a name server that is down is no failure: it
+     * takes the routes from the brokers' registrations when it returns.
+     */
+    public ChangePlan thenDeleteRoutes(Collection<String> topics, String done) {
+        Survey<?> brokers = requireNonNull(survey);
+        String cluster = brokers.scope().cluster();
+        return then(
+                brokers.members().isKept() ? brokers.members().views().keySet() : client.nameServers(),
+                address -> Step.of(() -> {
+                            topics.forEach(topic -> client.call(address, new DeleteTopic(topic, cluster)));
+                            return done;
+                        })
+                        .verifiedGone(() -> topics.stream()
+                                .noneMatch(topic -> new TopicRoutes(client).listsIn(address, cluster, topic))));
+    }
+
+    /** Names what the plan changes, so that a group that misses it can be brought up to date. A creation needs no record. */
+    public ChangePlan changing(Subject subject) {
+        return changing(subject, client.clock().wallMillis());
+    }
+
+    /** The same with another time than now. */
+    public ChangePlan changing(Subject subject, long millis) {
+        Map<Subject, Long> all = new HashMap<>(missed);
+        all.put(subject, millis);
+        return new ChangePlan(client, kind, survey, phases, all);
+    }
+
+    boolean removesMessages() {
+        return missed.keySet().stream().anyMatch(Subject::isRemoval);
+    }
+}
