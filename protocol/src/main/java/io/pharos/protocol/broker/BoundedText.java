@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads strings with a length limit, for values that stay in memory as long as a client is connected. */
 final class BoundedText {
     private static final int MAX_CHARS = 256 * 1024;
-    private static final int MAX_NAME_CHARS = 512;
+    static final int MAX_NAME_CHARS = 512;
 
     private BoundedText() {}
 

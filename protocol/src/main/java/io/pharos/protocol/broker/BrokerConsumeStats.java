@@ -1,9 +1,6 @@
 package io.pharos.protocol.broker;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.json.Json;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,33 +24,22 @@ public record BrokerConsumeStats(
         @Nullable String brokerAddr,
         long totalLag,
         long totalInFlight) {
-    private static final String WHAT = "broker consume stats";
 
     public BrokerConsumeStats {
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     }
 
+    /** On the wire, each group has a map of its own. */
+    private record Body(
+            List<Map<String, List<ConsumeStats>>> consumeStatsList,
+            @Nullable String brokerAddr,
+            long totalDiff,
+            long totalInflightDiff) {}
+
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            if (brokerAddr != null) {
-                json.writeStringField("brokerAddr", brokerAddr);
-            }
-            json.writeArrayFieldStart("consumeStatsList");
-            for (Map.Entry<String, List<ConsumeStats>> group : groups.entrySet()) {
-                json.writeStartObject();
-                json.writeArrayFieldStart(group.getKey());
-                for (ConsumeStats stats : group.getValue()) {
-                    stats.write(json);
-                }
-                json.writeEndArray();
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            json.writeNumberField("totalDiff", totalLag);
-            json.writeNumberField("totalInflightDiff", totalInFlight);
-            json.writeEndObject();
-        });
+        List<Map<String, List<ConsumeStats>>> list = new ArrayList<>();
+        groups.forEach((group, topics) -> list.add(Map.of(group, topics)));
+        return ApacheJson.MAPPER.encode(new Body(list, brokerAddr, totalLag, totalInFlight));
     }
 
     /**
@@ -62,28 +48,9 @@ public record BrokerConsumeStats(
      * @throws RequestFailed if the body is malformed
      */
     public static BrokerConsumeStats decode(ByteBuffer body) {
-        return ObjectKeys.read(WHAT, body, json -> {
-            SortedMap<String, List<ConsumeStats>> groups = new TreeMap<>();
-            String[] address = new String[1];
-            long[] totals = new long[2];
-            Json.object(WHAT, json, (name, value) -> {
-                switch (name) {
-                    case "brokerAddr" -> address[0] = Json.text(value);
-                    case "consumeStatsList" -> Json.list(WHAT, value, group -> readGroup(group, groups));
-                    case "totalDiff" -> totals[0] = Json.number(WHAT, value);
-                    case "totalInflightDiff" -> totals[1] = Json.number(WHAT, value);
-                    default -> value.skipChildren();
-                }
-            });
-            return new BrokerConsumeStats(groups, address[0], totals[0], totals[1]);
-        });
-    }
-
-    private static void readGroup(JsonParser json, SortedMap<String, List<ConsumeStats>> groups) throws IOException {
-        Json.object(WHAT, json, (group, value) -> {
-            List<ConsumeStats> topics = new ArrayList<>();
-            Json.list(WHAT, value, topic -> topics.add(ConsumeStats.read(topic)));
-            groups.put(group, topics);
-        });
+        Body read = ApacheJson.decodeWithQueueKeys("broker consume stats", body, Body.class);
+        TreeMap<String, List<ConsumeStats>> groups = new TreeMap<>();
+        read.consumeStatsList.forEach(groups::putAll);
+        return new BrokerConsumeStats(groups, read.brokerAddr, read.totalDiff, read.totalInflightDiff);
     }
 }

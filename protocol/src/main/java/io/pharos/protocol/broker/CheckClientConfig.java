@@ -3,7 +3,7 @@ package io.pharos.protocol.broker;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,33 +20,24 @@ import org.jspecify.annotations.Nullable;
  * @param subscription null when there is nothing to check
  */
 public record CheckClientConfig(
-        @Nullable String clientId,
-        @Nullable String group,
-        @Nullable String namespace,
-        @Nullable Subscription subscription)
+        @Field(maxLength = BoundedText.MAX_NAME_CHARS) @Nullable
+        String clientId,
+
+        @Field(maxLength = BoundedText.MAX_NAME_CHARS) @Nullable
+        String group,
+
+        @Field(maxLength = BoundedText.MAX_NAME_CHARS) @Nullable
+        String namespace,
+
+        @Field("subscriptionData") @Nullable Subscription subscription)
         implements Request {
     public static final RequestSpec<CheckClientConfig> SPEC =
             new RequestSpec<>(46, "CHECK_CLIENT_CONFIG", CheckClientConfig::decode);
 
     private static CheckClientConfig decode(Command command) {
-        String what = SPEC.name();
-        if (!command.body().hasRemaining()) {
-            return new CheckClientConfig(null, null, null, null);
-        }
-        return Json.read(what, command.body(), json -> {
-            String[] texts = new String[3];
-            Subscription[] subscription = new Subscription[1];
-            Json.object(what, json, (name, value) -> {
-                switch (name) {
-                    case "clientId" -> texts[0] = BoundedText.name(what, name, value);
-                    case "group" -> texts[1] = BoundedText.name(what, name, value);
-                    case "namespace" -> texts[2] = BoundedText.name(what, name, value);
-                    case "subscriptionData" -> subscription[0] = QuerySubscriptionByConsumer.optional(value);
-                    default -> value.skipChildren();
-                }
-            });
-            return new CheckClientConfig(texts[0], texts[1], texts[2], subscription[0]);
-        });
+        return command.body().hasRemaining()
+                ? ApacheJson.MAPPER.decode(SPEC.name(), command.body(), CheckClientConfig.class)
+                : new CheckClientConfig(null, null, null, null);
     }
 
     @Override
@@ -56,16 +47,6 @@ public record CheckClientConfig(
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Json.write(json -> {
-            json.writeStartObject();
-            Membership.optional(json, "clientId", clientId);
-            Membership.optional(json, "group", group);
-            Membership.optional(json, "namespace", namespace);
-            if (subscription != null) {
-                json.writeFieldName("subscriptionData");
-                subscription.write(json);
-            }
-            json.writeEndObject();
-        }));
+        return ByteBuffer.wrap(ApacheJson.MAPPER.encode(this));
     }
 }

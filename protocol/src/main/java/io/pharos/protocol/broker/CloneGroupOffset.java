@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record CloneGroupOffset(
         String srcGroup, String destGroup, @Nullable String topic, boolean offline) implements Request {
     public static final RequestSpec<CloneGroupOffset> SPEC =
-            new RequestSpec<>(314, "CLONE_GROUP_OFFSET", CloneGroupOffset::decode);
-
-    private static CloneGroupOffset decode(Command command) {
-        FieldReader fields = new FieldReader("CLONE_GROUP_OFFSET", command.ext());
-        return new CloneGroupOffset(
-                fields.text("srcGroup"),
-                fields.text("destGroup"),
-                fields.optionalText("topic"),
-                fields.flag("offline"));
-    }
+            HeaderMapper.spec(314, "CLONE_GROUP_OFFSET", CloneGroupOffset.class);
 
     @Override
     public RequestSpec<CloneGroupOffset> spec() {
@@ -39,11 +29,6 @@ public record CloneGroupOffset(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("srcGroup", srcGroup)
-                .put("destGroup", destGroup)
-                .put("topic", topic)
-                .put("offline", offline)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,14 +1,12 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param clientId the member to query; null or empty for all
  */
 public record CollectConsumerStatus(
-        String topic, String group, @Nullable String clientId) implements Request {
+        String topic,
+        String group,
+        @Field("clientAddr") @Nullable String clientId) implements Request {
     public static final RequestSpec<CollectConsumerStatus> SPEC =
-            new RequestSpec<>(223, "INVOKE_BROKER_TO_GET_CONSUMER_STATUS", CollectConsumerStatus::decode);
-
-    private static CollectConsumerStatus decode(Command command) {
-        FieldReader fields = new FieldReader("INVOKE_BROKER_TO_GET_CONSUMER_STATUS", command.ext());
-        return new CollectConsumerStatus(fields.text("topic"), fields.text("group"), fields.optionalText("clientAddr"));
-    }
+            HeaderMapper.spec(223, "INVOKE_BROKER_TO_GET_CONSUMER_STATUS", CollectConsumerStatus.class);
 
     @Override
     public RequestSpec<CollectConsumerStatus> spec() {
@@ -41,12 +36,13 @@ public record CollectConsumerStatus(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("group", group)
-                .put("clientAddr", clientId)
-                .build();
+        return HeaderMapper.encode(this);
     }
+
+    /** A broker fills the first table, and a client the second. */
+    private record Body(
+            SortedMap<String, SortedMap<MessageQueue, Long>> consumerTable,
+            SortedMap<MessageQueue, Long> messageQueueTable) {}
 
     /**
      * Body of the response. Immutable. Source: Apache RocketMQ's {@code GetConsumerStatusBody}.
@@ -61,37 +57,11 @@ public record CollectConsumerStatus(
         }
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                json.writeObjectFieldStart("consumerTable");
-                for (Map.Entry<String, SortedMap<MessageQueue, Long>> client : offsets.entrySet()) {
-                    json.writeFieldName(client.getKey());
-                    ObjectKeys.writeNumbers(json, client.getValue());
-                }
-                json.writeEndObject();
-                json.writeObjectFieldStart("messageQueueTable");
-                json.writeEndObject();
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(new Body(offsets, new TreeMap<>()));
         }
 
         public static Answer decode(ByteBuffer body) {
-            return ObjectKeys.read(WHAT, body, json -> {
-                SortedMap<String, SortedMap<MessageQueue, Long>> clients = new TreeMap<>();
-                Json.object(WHAT, json, (name, value) -> {
-                    if (name.equals("consumerTable")) {
-                        Json.object(
-                                WHAT,
-                                value,
-                                (client, queues) -> clients.put(
-                                        client,
-                                        ObjectKeys.readQueues(WHAT, queues, number -> Json.number(WHAT, number))));
-                    } else {
-                        value.skipChildren();
-                    }
-                });
-                return new Answer(clients);
-            });
+            return new Answer(ApacheJson.decodeWithQueueKeys(WHAT, body, Body.class).consumerTable);
         }
 
         /**
@@ -100,17 +70,7 @@ public record CollectConsumerStatus(
          * @throws io.pharos.protocol.frame.RequestFailed if the body is malformed
          */
         public static SortedMap<MessageQueue, Long> decodeClient(ByteBuffer body) {
-            return ObjectKeys.read(WHAT, body, json -> {
-                SortedMap<MessageQueue, Long> queues = new TreeMap<>();
-                Json.object(WHAT, json, (name, value) -> {
-                    if (name.equals("messageQueueTable")) {
-                        queues.putAll(ObjectKeys.readQueues(WHAT, value, number -> Json.number(WHAT, number)));
-                    } else {
-                        value.skipChildren();
-                    }
-                });
-                return queues;
-            });
+            return ApacheJson.decodeWithQueueKeys(WHAT, body, Body.class).messageQueueTable;
         }
     }
 }

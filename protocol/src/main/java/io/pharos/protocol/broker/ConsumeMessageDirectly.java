@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,25 +35,7 @@ public record ConsumeMessageDirectly(
         ByteBuffer body)
         implements Request {
     public static final RequestSpec<ConsumeMessageDirectly> SPEC =
-            new RequestSpec<>(309, "CONSUME_MESSAGE_DIRECTLY", ConsumeMessageDirectly::decode);
-
-    private static ConsumeMessageDirectly decode(Command command) {
-        FieldReader fields = new FieldReader("CONSUME_MESSAGE_DIRECTLY", command.ext());
-        return new ConsumeMessageDirectly(
-                fields.text("consumerGroup"),
-                fields.optionalText("clientId"),
-                fields.optionalText("msgId"),
-                fields.optionalText("brokerName"),
-                fields.optionalText("topic"),
-                flags(fields, "topicSysFlag"),
-                flags(fields, "groupSysFlag"),
-                command.body());
-    }
-
-    private static @Nullable Integer flags(FieldReader fields, String name) {
-        Long value = fields.optionalNumber(name, Integer.MIN_VALUE, Integer.MAX_VALUE);
-        return value == null ? null : (Integer) value.intValue();
-    }
+            HeaderMapper.spec(309, "CONSUME_MESSAGE_DIRECTLY", ConsumeMessageDirectly.class);
 
     @Override
     public RequestSpec<ConsumeMessageDirectly> spec() {
@@ -63,14 +44,6 @@ public record ConsumeMessageDirectly(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", consumerGroup)
-                .put("clientId", clientId)
-                .put("msgId", msgId)
-                .put("brokerName", brokerName)
-                .put("topic", topic)
-                .put("topicSysFlag", topicSysFlag)
-                .put("groupSysFlag", groupSysFlag)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,7 @@
 package io.pharos.protocol.broker;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.json.Json;
-import java.io.IOException;
+import io.pharos.protocol.internal.mapping.Field;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -17,8 +14,7 @@ import java.util.TreeMap;
  * @param queues by queue
  * @param consumeTps messages delivered to the group per second
  */
-public record ConsumeStats(SortedMap<MessageQueue, Progress> queues, double consumeTps) {
-    private static final String WHAT = "consume stats";
+public record ConsumeStats(@Field("offsetTable") SortedMap<MessageQueue, Progress> queues, double consumeTps) {
 
     public ConsumeStats {
         queues = Collections.unmodifiableSortedMap(new TreeMap<>(queues));
@@ -39,7 +35,7 @@ public record ConsumeStats(SortedMap<MessageQueue, Progress> queues, double cons
     }
 
     public byte[] encode() {
-        return Json.write(this::write);
+        return ApacheJson.MAPPER.encode(this);
     }
 
     /**
@@ -48,28 +44,7 @@ public record ConsumeStats(SortedMap<MessageQueue, Progress> queues, double cons
      * @throws RequestFailed if the body is malformed
      */
     public static ConsumeStats decode(ByteBuffer body) {
-        return ObjectKeys.read(WHAT, body, ConsumeStats::read);
-    }
-
-    void write(JsonGenerator json) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("consumeTps", consumeTps);
-        json.writeFieldName("offsetTable");
-        ObjectKeys.write(json, queues, (text, queue) -> queue.write(text), Progress::write);
-        json.writeEndObject();
-    }
-
-    static ConsumeStats read(JsonParser json) throws IOException {
-        SortedMap<MessageQueue, Progress> queues = new TreeMap<>();
-        double[] tps = new double[1];
-        Json.object(WHAT, json, (name, value) -> {
-            switch (name) {
-                case "offsetTable" -> queues.putAll(ObjectKeys.readQueues(WHAT, value, Progress::read));
-                case "consumeTps" -> tps[0] = Json.decimal(WHAT, value);
-                default -> value.skipChildren();
-            }
-        });
-        return new ConsumeStats(queues, tps[0]);
+        return ApacheJson.decodeWithQueueKeys("consume stats", body, ConsumeStats.class);
     }
 
     /**
@@ -80,28 +55,9 @@ public record ConsumeStats(SortedMap<MessageQueue, Progress> queues, double cons
      * @param pullOffset of the next message to pull
      * @param lastMillis the store time of the newest consumed message; 0 if unknown
      */
-    public record Progress(long brokerOffset, long consumerOffset, long pullOffset, long lastMillis) {
-        private static void write(JsonGenerator json, Progress progress) throws IOException {
-            json.writeStartObject();
-            json.writeNumberField("brokerOffset", progress.brokerOffset);
-            json.writeNumberField("consumerOffset", progress.consumerOffset);
-            json.writeNumberField("lastTimestamp", progress.lastMillis);
-            json.writeNumberField("pullOffset", progress.pullOffset);
-            json.writeEndObject();
-        }
-
-        private static Progress read(JsonParser json) throws IOException {
-            long[] numbers = new long[4];
-            Json.object(WHAT, json, (name, value) -> {
-                switch (name) {
-                    case "brokerOffset" -> numbers[0] = Json.number(WHAT, value);
-                    case "consumerOffset" -> numbers[1] = Json.number(WHAT, value);
-                    case "pullOffset" -> numbers[2] = Json.number(WHAT, value);
-                    case "lastTimestamp" -> numbers[3] = Json.number(WHAT, value);
-                    default -> value.skipChildren();
-                }
-            });
-            return new Progress(numbers[0], numbers[1], numbers[2], numbers[3]);
-        }
-    }
+    public record Progress(
+            long brokerOffset,
+            long consumerOffset,
+            long pullOffset,
+            @Field("lastTimestamp") long lastMillis) {}
 }

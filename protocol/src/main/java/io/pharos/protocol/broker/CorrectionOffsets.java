@@ -1,7 +1,7 @@
 package io.pharos.protocol.broker;
 
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -13,20 +13,14 @@ import java.util.TreeMap;
  *
  * @param offsets by queue id
  */
-public record CorrectionOffsets(SortedMap<Integer, Long> offsets) {
-    private static final String WHAT = "correction offsets";
+public record CorrectionOffsets(@Field("correctionOffsets") SortedMap<Integer, Long> offsets) {
 
     public CorrectionOffsets {
         offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
     }
 
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeFieldName("correctionOffsets");
-            ObjectKeys.writeBareNumbers(json, offsets);
-            json.writeEndObject();
-        });
+        return ApacheJson.MAPPER.encode(this);
     }
 
     /**
@@ -35,16 +29,6 @@ public record CorrectionOffsets(SortedMap<Integer, Long> offsets) {
      * @throws RequestFailed if the body is malformed
      */
     public static CorrectionOffsets decode(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            SortedMap<Integer, Long> offsets = new TreeMap<>();
-            Json.object(WHAT, json, (name, value) -> {
-                if (name.equals("correctionOffsets")) {
-                    offsets.putAll(ObjectKeys.readBareNumbers(WHAT, value));
-                } else {
-                    value.skipChildren();
-                }
-            });
-            return new CorrectionOffsets(offsets);
-        });
+        return ApacheJson.MAPPER.decode("correction offsets", body, CorrectionOffsets.class);
     }
 }

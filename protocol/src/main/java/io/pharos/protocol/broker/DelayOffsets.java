@@ -1,9 +1,8 @@
 package io.pharos.protocol.broker;
 
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.route.DataVersion;
-import io.pharos.protocol.route.DataVersionCodec;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -16,22 +15,15 @@ import java.util.TreeMap;
  * @param dataVersion changes with the offsets; {@link DataVersion#NONE} if absent
  * @param offsets of the next message, by level
  */
-public record DelayOffsets(DataVersion dataVersion, SortedMap<Integer, Long> offsets) {
-    private static final String WHAT = "delay offsets";
+public record DelayOffsets(
+        DataVersion dataVersion, @Field("offsetTable") SortedMap<Integer, Long> offsets) {
 
     public DelayOffsets {
         offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
     }
 
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeFieldName("dataVersion");
-            DataVersionCodec.write(json, dataVersion);
-            json.writeFieldName("offsetTable");
-            ObjectKeys.writeBareNumbers(json, offsets);
-            json.writeEndObject();
-        });
+        return ApacheJson.MAPPER.encode(this);
     }
 
     /**
@@ -40,17 +32,6 @@ public record DelayOffsets(DataVersion dataVersion, SortedMap<Integer, Long> off
      * @throws RequestFailed if the body is malformed
      */
     public static DelayOffsets decode(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            DataVersion[] version = {DataVersion.NONE};
-            SortedMap<Integer, Long> offsets = new TreeMap<>();
-            Json.object(WHAT, json, (name, value) -> {
-                switch (name) {
-                    case "dataVersion" -> version[0] = DataVersionCodec.read(value);
-                    case "offsetTable" -> offsets.putAll(ObjectKeys.readBareNumbers(WHAT, value));
-                    default -> value.skipChildren();
-                }
-            });
-            return new DelayOffsets(version[0], offsets);
-        });
+        return ApacheJson.MAPPER.decode("delay offsets", body, DelayOffsets.class);
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * DELETE_TOPIC_IN_BROKER (215): deletes a topic and its data.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record DeleteTopicInBroker(String topic) implements Request {
     public static final RequestSpec<DeleteTopicInBroker> SPEC =
-            new RequestSpec<>(215, "DELETE_TOPIC_IN_BROKER", DeleteTopicInBroker::decode);
-
-    private static DeleteTopicInBroker decode(Command command) {
-        FieldReader fields = new FieldReader("DELETE_TOPIC_IN_BROKER", command.ext());
-        return new DeleteTopicInBroker(fields.text("topic"));
-    }
+            HeaderMapper.spec(215, "DELETE_TOPIC_IN_BROKER", DeleteTopicInBroker.class);
 
     @Override
     public RequestSpec<DeleteTopicInBroker> spec() {
@@ -30,6 +24,6 @@ public record DeleteTopicInBroker(String topic) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("topic", topic);
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_ALL_CONSUMER_OFFSET (43): a slave requests the offsets of all groups. Responses: 0 with {@link ConsumerOffsets}
@@ -10,11 +10,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetAllConsumerOffset() implements Request {
     public static final RequestSpec<GetAllConsumerOffset> SPEC =
-            new RequestSpec<>(43, "GET_ALL_CONSUMER_OFFSET", GetAllConsumerOffset::decode);
-
-    private static GetAllConsumerOffset decode(Command command) {
-        return new GetAllConsumerOffset();
-    }
+            HeaderMapper.spec(43, "GET_ALL_CONSUMER_OFFSET", GetAllConsumerOffset.class);
 
     @Override
     public RequestSpec<GetAllConsumerOffset> spec() {

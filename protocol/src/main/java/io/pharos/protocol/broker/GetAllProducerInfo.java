@@ -1,15 +1,11 @@
 package io.pharos.protocol.broker;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
-import java.io.IOException;
+import io.pharos.protocol.internal.mapping.Field;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,18 +35,17 @@ public record GetAllProducerInfo() implements Request {
      */
     public record Producer(
             @Nullable String clientId,
-            @Nullable String remote,
+            @Field("remoteIP") @Nullable String remote,
             @Nullable String language,
             int version,
-            long lastUpdateMillis) {}
+            @Field("lastUpdateTimestamp") long lastUpdateMillis) {}
 
     /**
      * Body of the response. Source: Apache RocketMQ's {@code ProducerTableInfo}.
      *
      * @param producers by group
      */
-    public record Answer(SortedMap<String, List<Producer>> producers) {
-        private static final String WHAT = "producer table";
+    public record Answer(@Field("data") SortedMap<String, List<Producer>> producers) {
 
         public Answer {
             SortedMap<String, List<Producer>> copy = new TreeMap<>();
@@ -59,59 +54,11 @@ public record GetAllProducerInfo() implements Request {
         }
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                json.writeObjectFieldStart("data");
-                for (Map.Entry<String, List<Producer>> group : producers.entrySet()) {
-                    json.writeArrayFieldStart(group.getKey());
-                    for (Producer producer : group.getValue()) {
-                        json.writeStartObject();
-                        Membership.optional(json, "clientId", producer.clientId);
-                        Membership.optional(json, "language", producer.language);
-                        json.writeNumberField("lastUpdateTimestamp", producer.lastUpdateMillis);
-                        Membership.optional(json, "remoteIP", producer.remote);
-                        json.writeNumberField("version", producer.version);
-                        json.writeEndObject();
-                    }
-                    json.writeEndArray();
-                }
-                json.writeEndObject();
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(this);
         }
 
         public static Answer decode(ByteBuffer body) {
-            return Json.read(WHAT, body, json -> {
-                SortedMap<String, List<Producer>> producers = new TreeMap<>();
-                Json.object(WHAT, json, (name, value) -> {
-                    if (name.equals("data")) {
-                        Json.object(WHAT, value, (group, list) -> {
-                            List<Producer> members = new ArrayList<>();
-                            Json.list(WHAT, list, element -> members.add(read(element)));
-                            producers.put(group, members);
-                        });
-                    } else {
-                        value.skipChildren();
-                    }
-                });
-                return new Answer(producers);
-            });
-        }
-
-        private static Producer read(JsonParser json) throws IOException {
-            String[] texts = new String[3];
-            long[] numbers = new long[2];
-            Json.object(WHAT, json, (name, value) -> {
-                switch (name) {
-                    case "clientId" -> texts[0] = Json.text(value);
-                    case "remoteIP" -> texts[1] = Json.text(value);
-                    case "language" -> texts[2] = Json.text(value);
-                    case "version" -> numbers[0] = Json.integer(WHAT, value);
-                    case "lastUpdateTimestamp" -> numbers[1] = Json.number(WHAT, value);
-                    default -> value.skipChildren();
-                }
-            });
-            return new Producer(texts[0], texts[1], texts[2], (int) numbers[0], numbers[1]);
+            return ApacheJson.MAPPER.decode("producer table", body, Answer.class);
         }
     }
 }

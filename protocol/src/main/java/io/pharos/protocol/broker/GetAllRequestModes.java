@@ -28,20 +28,9 @@ public record GetAllRequestModes() implements Request {
         SortedMap<String, SortedMap<String, SetRequestMode>> byTopic = new TreeMap<>();
         modes.forEach(mode ->
                 byTopic.computeIfAbsent(mode.topic(), topic -> new TreeMap<>()).put(mode.group(), mode));
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeObjectFieldStart(TABLE);
-            for (Map.Entry<String, SortedMap<String, SetRequestMode>> topic : byTopic.entrySet()) {
-                json.writeObjectFieldStart(topic.getKey());
-                for (SetRequestMode mode : topic.getValue().values()) {
-                    json.writeFieldName(mode.group());
-                    mode.write(json);
-                }
-                json.writeEndObject();
-            }
-            json.writeEndObject();
-            json.writeEndObject();
-        });
+        return ApacheJson.MAPPER
+                .with(SetRequestMode.class, SetRequestMode::read, SetRequestMode::write)
+                .encode(Map.of(TABLE, byTopic));
     }
 
     public static List<SetRequestMode> decodeTable(ByteBuffer body) {

@@ -1,9 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.DataVersionCodec;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +16,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record GetBrokerConfig() implements Request {
     public static final RequestSpec<GetBrokerConfig> SPEC =
-            new RequestSpec<>(26, "GET_BROKER_CONFIG", GetBrokerConfig::decode);
-
-    private static GetBrokerConfig decode(Command ignored) {
-        return new GetBrokerConfig();
-    }
+            HeaderMapper.spec(26, "GET_BROKER_CONFIG", GetBrokerConfig.class);
 
     @Override
     public RequestSpec<GetBrokerConfig> spec() {

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_BROKER_CONSUME_STATS (317): the consumer progress of all groups.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetBrokerConsumeStats(boolean isOrder) implements Request {
     public static final RequestSpec<GetBrokerConsumeStats> SPEC =
-            new RequestSpec<>(317, "GET_BROKER_CONSUME_STATS", GetBrokerConsumeStats::decode);
-
-    private static GetBrokerConsumeStats decode(Command command) {
-        FieldReader fields = new FieldReader("GET_BROKER_CONSUME_STATS", command.ext());
-        return new GetBrokerConsumeStats(fields.flag("isOrder"));
-    }
+            HeaderMapper.spec(317, "GET_BROKER_CONSUME_STATS", GetBrokerConsumeStats.class);
 
     @Override
     public RequestSpec<GetBrokerConsumeStats> spec() {
@@ -30,6 +24,6 @@ public record GetBrokerConsumeStats(boolean isOrder) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("isOrder", Boolean.toString(isOrder));
+        return HeaderMapper.encode(this);
     }
 }

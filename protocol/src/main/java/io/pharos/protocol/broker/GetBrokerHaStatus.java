@@ -1,9 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import java.util.List;
 
 /**
  * GET_BROKER_HA_STATUS (907): the replicas of the broker's commit log and their progress.
@@ -12,16 +12,15 @@ import io.pharos.protocol.json.Json;
  */
 public record GetBrokerHaStatus() implements Request {
     public static final RequestSpec<GetBrokerHaStatus> SPEC =
-            new RequestSpec<>(907, "GET_BROKER_HA_STATUS", GetBrokerHaStatus::decode);
-
-    private static GetBrokerHaStatus decode(Command ignored) {
-        return new GetBrokerHaStatus();
-    }
+            HeaderMapper.spec(907, "GET_BROKER_HA_STATUS", GetBrokerHaStatus.class);
 
     @Override
     public RequestSpec<GetBrokerHaStatus> spec() {
         return SPEC;
     }
+
+    private record Body(
+            List<String> haConnectionInfo, int inSyncSlaveNums, boolean master, long masterCommitLogMaxOffset) {}
 
     /**
      * The response of a master without slaves. Source: Apache RocketMQ's {@code HARuntimeInfo}.
@@ -31,15 +30,7 @@ public record GetBrokerHaStatus() implements Request {
     public record Answer(long logEnd) {
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                json.writeArrayFieldStart("haConnectionInfo");
-                json.writeEndArray();
-                json.writeNumberField("inSyncSlaveNums", 0);
-                json.writeBooleanField("master", true);
-                json.writeNumberField("masterCommitLogMaxOffset", logEnd);
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(new Body(List.of(), 0, true, logEnd));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_BROKER_RUNTIME_INFO (28): the runtime statistics that {@code mqadmin brokerStatus} and dashboards show.
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetBrokerRuntimeInfo() implements Request {
     public static final RequestSpec<GetBrokerRuntimeInfo> SPEC =
-            new RequestSpec<>(28, "GET_BROKER_RUNTIME_INFO", GetBrokerRuntimeInfo::decode);
-
-    private static GetBrokerRuntimeInfo decode(Command ignored) {
-        return new GetBrokerRuntimeInfo();
-    }
+            HeaderMapper.spec(28, "GET_BROKER_RUNTIME_INFO", GetBrokerRuntimeInfo.class);
 
     @Override
     public RequestSpec<GetBrokerRuntimeInfo> spec() {

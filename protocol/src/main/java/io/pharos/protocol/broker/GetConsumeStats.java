@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +21,7 @@ public record GetConsumeStats(
         @Nullable String topic,
         @Nullable String topicList) implements Request {
     public static final RequestSpec<GetConsumeStats> SPEC =
-            new RequestSpec<>(208, "GET_CONSUME_STATS", GetConsumeStats::decode);
-
-    private static GetConsumeStats decode(Command command) {
-        FieldReader fields = new FieldReader("GET_CONSUME_STATS", command.ext());
-        return new GetConsumeStats(
-                fields.text("consumerGroup"), fields.optionalText("topic"), fields.optionalText("topicList"));
-    }
+            HeaderMapper.spec(208, "GET_CONSUME_STATS", GetConsumeStats.class);
 
     @Override
     public RequestSpec<GetConsumeStats> spec() {
@@ -37,10 +30,6 @@ public record GetConsumeStats(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", consumerGroup)
-                .put("topic", topic)
-                .put("topicList", topicList)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_CONSUMER_CONNECTION_LIST (203): the connected members of a consumer group.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetConsumerConnectionList(String consumerGroup) implements Request {
     public static final RequestSpec<GetConsumerConnectionList> SPEC =
-            new RequestSpec<>(203, "GET_CONSUMER_CONNECTION_LIST", GetConsumerConnectionList::decode);
-
-    private static GetConsumerConnectionList decode(Command command) {
-        FieldReader fields = new FieldReader("GET_CONSUMER_CONNECTION_LIST", command.ext());
-        return new GetConsumerConnectionList(fields.text("consumerGroup"));
-    }
+            HeaderMapper.spec(203, "GET_CONSUMER_CONNECTION_LIST", GetConsumerConnectionList.class);
 
     @Override
     public RequestSpec<GetConsumerConnectionList> spec() {
@@ -30,6 +24,6 @@ public record GetConsumerConnectionList(String consumerGroup) implements Request
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("consumerGroup", consumerGroup);
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,13 +1,11 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,23 +20,19 @@ import org.jspecify.annotations.Nullable;
  *     {@link #DIFFERENCE}; null for all members
  */
 public record GetConsumerListByGroup(
-        String consumerGroup, @Nullable String topic) implements Request {
+        String consumerGroup,
+        @Field("pharosTopic") @Nullable String topic) implements Request {
     /** A header of the response that says how the members' subscriptions differ; {@link #NO_DIFFERENCE} if they agree. */
     public static final String DIFFERENCE = "pharosDifference";
 
     public static final String NO_DIFFERENCE = "none";
 
     public static final RequestSpec<GetConsumerListByGroup> SPEC =
-            new RequestSpec<>(38, "GET_CONSUMER_LIST_BY_GROUP", GetConsumerListByGroup::decode);
+            HeaderMapper.spec(38, "GET_CONSUMER_LIST_BY_GROUP", GetConsumerListByGroup.class);
 
     /** Requests all members. */
     public GetConsumerListByGroup(String consumerGroup) {
         this(consumerGroup, null);
-    }
-
-    private static GetConsumerListByGroup decode(Command command) {
-        FieldReader fields = new FieldReader("GET_CONSUMER_LIST_BY_GROUP", command.ext());
-        return new GetConsumerListByGroup(fields.text("consumerGroup"), fields.optionalText("pharosTopic"));
     }
 
     @Override
@@ -48,10 +42,7 @@ public record GetConsumerListByGroup(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", consumerGroup)
-                .put("pharosTopic", topic)
-                .build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -59,23 +50,18 @@ public record GetConsumerListByGroup(
      *
      * @param clientIds of the members; an id that two members use appears twice
      */
-    public record Answer(List<String> clientIds) {
-        private static final String WHAT = "consumer list";
+    public record Answer(@Field("consumerIdList") List<String> clientIds) {
 
         public Answer {
             clientIds = List.copyOf(clientIds);
         }
 
         public byte[] encode() {
-            return Texts.write("consumerIdList", clientIds);
+            return ApacheJson.MAPPER.encode(this);
         }
 
         public static Answer decode(ByteBuffer body) {
-            return Json.read(WHAT, body, json -> {
-                List<String> ids = new ArrayList<>();
-                Json.object(WHAT, json, (name, value) -> Texts.read(WHAT, name.equals("consumerIdList"), value, ids));
-                return new Answer(ids);
-            });
+            return ApacheJson.MAPPER.decode("consumer list", body, Answer.class);
         }
     }
 }

@@ -1,13 +1,11 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,30 +19,18 @@ import java.util.List;
  * @param clientId not blank
  * @param stacks whether to include the stack traces of all threads
  */
-public record GetConsumerRunningInfo(String consumerGroup, String clientId, boolean stacks) implements Request {
+public record GetConsumerRunningInfo(
+        String consumerGroup,
+        String clientId,
+        @Field("jstackEnable") boolean stacks) implements Request {
     public static final RequestSpec<GetConsumerRunningInfo> SPEC =
-            new RequestSpec<>(307, "GET_CONSUMER_RUNNING_INFO", GetConsumerRunningInfo::decode);
+            HeaderMapper.spec(307, "GET_CONSUMER_RUNNING_INFO", GetConsumerRunningInfo.class);
 
-    private static GetConsumerRunningInfo decode(Command command) {
-        FieldReader fields = new FieldReader("GET_CONSUMER_RUNNING_INFO", command.ext());
-        return new GetConsumerRunningInfo(
-                fields.text("consumerGroup"), fields.text("clientId"), fields.flag("jstackEnable"));
-    }
+    private record Body(List<Subscription> subscriptionSet) {}
 
     /** Reads the consumer's subscriptions from a response body. */
     public static List<Subscription> decodeSubscriptions(ByteBuffer body) {
-        String what = "consumer running info";
-        return ObjectKeys.read(what, body, json -> {
-            List<Subscription> subscriptions = new ArrayList<>();
-            Json.object(what, json, (name, value) -> {
-                if (name.equals("subscriptionSet")) {
-                    Json.list(what, value, element -> subscriptions.add(Subscription.read(element)));
-                } else {
-                    value.skipChildren();
-                }
-            });
-            return subscriptions;
-        });
+        return ApacheJson.decodeWithQueueKeys("consumer running info", body, Body.class).subscriptionSet;
     }
 
     @Override
@@ -54,10 +40,6 @@ public record GetConsumerRunningInfo(String consumerGroup, String clientId, bool
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", consumerGroup)
-                .put("clientId", clientId)
-                .put("jstackEnable", stacks)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

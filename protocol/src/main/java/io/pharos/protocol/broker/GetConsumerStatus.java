@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_CONSUMER_STATUS_FROM_CLIENT (221), sent by the broker: a client's offsets in a topic.
@@ -18,7 +17,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetConsumerStatus(String topic, String group) implements Request {
     public static final RequestSpec<GetConsumerStatus> SPEC =
-            new RequestSpec<>(221, "GET_CONSUMER_STATUS_FROM_CLIENT", GetConsumerStatus::decode);
+            HeaderMapper.spec(221, "GET_CONSUMER_STATUS_FROM_CLIENT", GetConsumerStatus.class);
 
     /**
      * The liveness probe. No client has a group of this name, so it only triggers a response.
@@ -28,11 +27,6 @@ public record GetConsumerStatus(String topic, String group) implements Request {
     @Deprecated
     public static final GetConsumerStatus SIGN_OF_LIFE = new GetConsumerStatus("-", "-");
 
-    private static GetConsumerStatus decode(Command command) {
-        FieldReader fields = new FieldReader("GET_CONSUMER_STATUS_FROM_CLIENT", command.ext());
-        return new GetConsumerStatus(fields.text("topic"), fields.text("group"));
-    }
-
     @Override
     public RequestSpec<GetConsumerStatus> spec() {
         return SPEC;
@@ -40,6 +34,6 @@ public record GetConsumerStatus(String topic, String group) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("topic", topic).put("group", group).build();
+        return HeaderMapper.encode(this);
     }
 }

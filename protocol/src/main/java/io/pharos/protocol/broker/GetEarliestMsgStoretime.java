@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_EARLIEST_MSG_STORETIME (32): the store time of the oldest message in a queue.
@@ -14,14 +14,10 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param topic not blank
  * @param queueId 0 or more
  */
-public record GetEarliestMsgStoretime(String topic, int queueId) implements Request {
+public record GetEarliestMsgStoretime(
+        String topic, @Field(min = 0) int queueId) implements Request {
     public static final RequestSpec<GetEarliestMsgStoretime> SPEC =
-            new RequestSpec<>(32, "GET_EARLIEST_MSG_STORETIME", GetEarliestMsgStoretime::decode);
-
-    private static GetEarliestMsgStoretime decode(Command command) {
-        FieldReader fields = new FieldReader("GET_EARLIEST_MSG_STORETIME", command.ext());
-        return new GetEarliestMsgStoretime(fields.text("topic"), (int) fields.number("queueId", 0, Integer.MAX_VALUE));
-    }
+            HeaderMapper.spec(32, "GET_EARLIEST_MSG_STORETIME", GetEarliestMsgStoretime.class);
 
     @Override
     public RequestSpec<GetEarliestMsgStoretime> spec() {
@@ -30,7 +26,7 @@ public record GetEarliestMsgStoretime(String topic, int queueId) implements Requ
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("topic", topic).put("queueId", queueId).build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -41,13 +37,12 @@ public record GetEarliestMsgStoretime(String topic, int queueId) implements Requ
     public record Answer(long timestamp) {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("GET_EARLIEST_MSG_STORETIME response", ext)
-                    .number("timestamp", Long.MIN_VALUE, Long.MAX_VALUE));
+            return HeaderMapper.decode("GET_EARLIEST_MSG_STORETIME response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("timestamp", Long.toString(timestamp));
+            return HeaderMapper.encode(this);
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_SUBSCRIPTIONGROUP_CONFIG (352): the settings of a subscription group.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetGroupConfig(String group) implements Request {
     public static final RequestSpec<GetGroupConfig> SPEC =
-            new RequestSpec<>(352, "GET_SUBSCRIPTIONGROUP_CONFIG", GetGroupConfig::decode);
-
-    private static GetGroupConfig decode(Command command) {
-        FieldReader fields = new FieldReader("GET_SUBSCRIPTIONGROUP_CONFIG", command.ext());
-        return new GetGroupConfig(fields.text("group"));
-    }
+            HeaderMapper.spec(352, "GET_SUBSCRIPTIONGROUP_CONFIG", GetGroupConfig.class);
 
     @Override
     public RequestSpec<GetGroupConfig> spec() {
@@ -30,6 +24,6 @@ public record GetGroupConfig(String group) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("group", group);
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_MAX_OFFSET (30): the offset that the next message of a queue will have.
@@ -16,16 +16,11 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param queueId 0 or more
  * @param committed whether to count only messages that consumers can see; true if absent
  */
-public record GetMaxOffset(String topic, int queueId, boolean committed) implements Request {
-    public static final RequestSpec<GetMaxOffset> SPEC = new RequestSpec<>(30, "GET_MAX_OFFSET", GetMaxOffset::decode);
-
-    private static GetMaxOffset decode(Command command) {
-        FieldReader fields = new FieldReader("GET_MAX_OFFSET", command.ext());
-        return new GetMaxOffset(
-                fields.text("topic"),
-                (int) fields.number("queueId", 0, Integer.MAX_VALUE),
-                !Boolean.FALSE.equals(fields.optionalFlag("committed")));
-    }
+public record GetMaxOffset(
+        String topic,
+        @Field(min = 0) int queueId,
+        @Field(orElse = "true") boolean committed) implements Request {
+    public static final RequestSpec<GetMaxOffset> SPEC = HeaderMapper.spec(30, "GET_MAX_OFFSET", GetMaxOffset.class);
 
     @Override
     public RequestSpec<GetMaxOffset> spec() {
@@ -34,11 +29,7 @@ public record GetMaxOffset(String topic, int queueId, boolean committed) impleme
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("committed", committed)
-                .build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -49,13 +40,12 @@ public record GetMaxOffset(String topic, int queueId, boolean committed) impleme
     public record Answer(long offset) {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(
-                    new FieldReader("GET_MAX_OFFSET response", ext).number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
+            return HeaderMapper.decode("GET_MAX_OFFSET response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("offset", Long.toString(offset));
+            return HeaderMapper.encode(this);
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_MIN_OFFSET (31): the offset of the oldest message of a queue that was not deleted.
@@ -15,13 +15,8 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param topic not blank
  * @param queueId 0 or more
  */
-public record GetMinOffset(String topic, int queueId) implements Request {
-    public static final RequestSpec<GetMinOffset> SPEC = new RequestSpec<>(31, "GET_MIN_OFFSET", GetMinOffset::decode);
-
-    private static GetMinOffset decode(Command command) {
-        FieldReader fields = new FieldReader("GET_MIN_OFFSET", command.ext());
-        return new GetMinOffset(fields.text("topic"), (int) fields.number("queueId", 0, Integer.MAX_VALUE));
-    }
+public record GetMinOffset(String topic, @Field(min = 0) int queueId) implements Request {
+    public static final RequestSpec<GetMinOffset> SPEC = HeaderMapper.spec(31, "GET_MIN_OFFSET", GetMinOffset.class);
 
     @Override
     public RequestSpec<GetMinOffset> spec() {
@@ -30,7 +25,7 @@ public record GetMinOffset(String topic, int queueId) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("topic", topic).put("queueId", queueId).build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -41,13 +36,12 @@ public record GetMinOffset(String topic, int queueId) implements Request {
     public record Answer(long offset) {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(
-                    new FieldReader("GET_MIN_OFFSET response", ext).number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
+            return HeaderMapper.decode("GET_MIN_OFFSET response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("offset", Long.toString(offset));
+            return HeaderMapper.encode(this);
         }
     }
 }

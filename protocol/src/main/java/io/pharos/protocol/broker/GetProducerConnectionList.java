@@ -1,13 +1,11 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -20,12 +18,7 @@ import java.util.List;
  */
 public record GetProducerConnectionList(String producerGroup) implements Request {
     public static final RequestSpec<GetProducerConnectionList> SPEC =
-            new RequestSpec<>(204, "GET_PRODUCER_CONNECTION_LIST", GetProducerConnectionList::decode);
-
-    private static GetProducerConnectionList decode(Command command) {
-        FieldReader fields = new FieldReader("GET_PRODUCER_CONNECTION_LIST", command.ext());
-        return new GetProducerConnectionList(fields.text("producerGroup"));
-    }
+            HeaderMapper.spec(204, "GET_PRODUCER_CONNECTION_LIST", GetProducerConnectionList.class);
 
     @Override
     public RequestSpec<GetProducerConnectionList> spec() {
@@ -34,7 +27,7 @@ public record GetProducerConnectionList(String producerGroup) implements Request
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("producerGroup", producerGroup);
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -44,8 +37,9 @@ public record GetProducerConnectionList(String producerGroup) implements Request
      * @param connections of the producers
      * @param findings descriptions of problems in the group; omitted from the body if empty
      */
-    public record Answer(List<ClientConnection> connections, List<String> findings) {
-        private static final String WHAT = "producer connections";
+    public record Answer(
+            @Field("connectionSet") List<ClientConnection> connections,
+            @Field(omitEmpty = true) List<String> findings) {
 
         public Answer {
             connections = List.copyOf(connections);
@@ -53,27 +47,11 @@ public record GetProducerConnectionList(String producerGroup) implements Request
         }
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                ClientConnection.writeAll(json, connections);
-                Texts.writeFindings(json, findings);
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(this);
         }
 
         public static Answer decode(ByteBuffer body) {
-            return Json.read(WHAT, body, json -> {
-                List<ClientConnection> connections = new ArrayList<>();
-                List<String> findings = new ArrayList<>();
-                Json.object(WHAT, json, (name, value) -> {
-                    if (name.equals("connectionSet")) {
-                        connections.addAll(ClientConnection.readAll(value));
-                    } else {
-                        Texts.readFindings(WHAT, name, value, findings);
-                    }
-                });
-                return new Answer(connections, findings);
-            });
+            return ApacheJson.MAPPER.decode("producer connections", body, Answer.class);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_SYSTEM_TOPIC_LIST_FROM_BROKER (305): the names of the broker's system topics.
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetSystemTopics() implements Request {
     public static final RequestSpec<GetSystemTopics> SPEC =
-            new RequestSpec<>(305, "GET_SYSTEM_TOPIC_LIST_FROM_BROKER", GetSystemTopics::decode);
-
-    private static GetSystemTopics decode(Command ignored) {
-        return new GetSystemTopics();
-    }
+            HeaderMapper.spec(305, "GET_SYSTEM_TOPIC_LIST_FROM_BROKER", GetSystemTopics.class);
 
     @Override
     public RequestSpec<GetSystemTopics> spec() {

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GetTopicConfig(String topic, @Nullable Boolean lo) implements Request {
     public static final RequestSpec<GetTopicConfig> SPEC =
-            new RequestSpec<>(351, "GET_TOPIC_CONFIG", GetTopicConfig::decode);
-
-    private static GetTopicConfig decode(Command command) {
-        FieldReader fields = new FieldReader("GET_TOPIC_CONFIG", command.ext());
-        return new GetTopicConfig(fields.text("topic"), fields.optionalFlag("lo"));
-    }
+            HeaderMapper.spec(351, "GET_TOPIC_CONFIG", GetTopicConfig.class);
 
     @Override
     public RequestSpec<GetTopicConfig> spec() {
@@ -32,6 +26,6 @@ public record GetTopicConfig(String topic, @Nullable Boolean lo) implements Requ
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("topic", topic).put("lo", lo).build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_TOPIC_STATS_INFO (202): the minimum and maximum offsets of a topic's queues.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetTopicStatsInfo(String topic) implements Request {
     public static final RequestSpec<GetTopicStatsInfo> SPEC =
-            new RequestSpec<>(202, "GET_TOPIC_STATS_INFO", GetTopicStatsInfo::decode);
-
-    private static GetTopicStatsInfo decode(Command command) {
-        FieldReader fields = new FieldReader("GET_TOPIC_STATS_INFO", command.ext());
-        return new GetTopicStatsInfo(fields.text("topic"));
-    }
+            HeaderMapper.spec(202, "GET_TOPIC_STATS_INFO", GetTopicStatsInfo.class);
 
     @Override
     public RequestSpec<GetTopicStatsInfo> spec() {
@@ -30,6 +24,6 @@ public record GetTopicStatsInfo(String topic) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("topic", topic);
+        return HeaderMapper.encode(this);
     }
 }

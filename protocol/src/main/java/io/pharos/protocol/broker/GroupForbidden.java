@@ -1,11 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record GroupForbidden(
         String group, String topic, @Nullable Boolean readable) implements Request {
     public static final RequestSpec<GroupForbidden> SPEC =
-            new RequestSpec<>(353, "UPDATE_AND_GET_GROUP_FORBIDDEN", GroupForbidden::decode);
-
-    private static GroupForbidden decode(Command command) {
-        FieldReader fields = new FieldReader("UPDATE_AND_GET_GROUP_FORBIDDEN", command.ext());
-        return new GroupForbidden(fields.text("group"), fields.text("topic"), fields.optionalFlag("readable"));
-    }
+            HeaderMapper.spec(353, "UPDATE_AND_GET_GROUP_FORBIDDEN", GroupForbidden.class);
 
     @Override
     public RequestSpec<GroupForbidden> spec() {
@@ -34,24 +27,14 @@ public record GroupForbidden(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("group", group)
-                .put("topic", topic)
-                .put("readable", readable)
-                .build();
+        return HeaderMapper.encode(this);
     }
 
     /** Body of the response. Source: Apache RocketMQ's {@code GroupForbidden}. */
     public record Answer(String group, String topic, boolean readable) {
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                json.writeStringField("group", group);
-                json.writeBooleanField("readable", readable);
-                json.writeStringField("topic", topic);
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(this);
         }
     }
 }

@@ -2,9 +2,10 @@ package io.pharos.protocol.broker;
 
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 
 /**
@@ -35,19 +36,17 @@ public record HeartBeat(ByteBuffer body) implements Request {
      * @param supportsSecondVersion whether heartbeats may omit subscriptions
      * @param subscriptionsChanged whether the next heartbeat must include them
      */
-    public record Answer(boolean supportsSecondVersion, boolean subscriptionsChanged) {
+    public record Answer(
+            @Field("IS_SUPPORT_HEART_BEAT_V2") boolean supportsSecondVersion,
+            @Field("IS_SUB_CHANGE") boolean subscriptionsChanged) {
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.builder()
-                    .put("IS_SUPPORT_HEART_BEAT_V2", supportsSecondVersion)
-                    .put("IS_SUB_CHANGE", subscriptionsChanged)
-                    .build();
+            return HeaderMapper.encode(this);
         }
 
         /** Decodes the response header. */
         public static Answer from(Command response) {
-            FieldReader fields = new FieldReader("response to HEART_BEAT", response.ext());
-            return new Answer(fields.flag("IS_SUPPORT_HEART_BEAT_V2"), fields.flag("IS_SUB_CHANGE"));
+            return HeaderMapper.decode("response to HEART_BEAT", response.ext(), Answer.class);
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,21 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param isForce ignored, because every reset may move in either direction
  */
 public record InvokeBrokerToResetOffset(
-        String group, String topic, int queueId, @Nullable Long offset, long timestamp, boolean isForce)
+        String group,
+        String topic,
+        @Field(orElse = "-1") int queueId,
+        @Nullable Long offset,
+        long timestamp,
+        boolean isForce)
         implements Request {
     public static final RequestSpec<InvokeBrokerToResetOffset> SPEC =
-            new RequestSpec<>(222, "INVOKE_BROKER_TO_RESET_OFFSET", InvokeBrokerToResetOffset::decode);
-
-    private static InvokeBrokerToResetOffset decode(Command command) {
-        FieldReader fields = new FieldReader("INVOKE_BROKER_TO_RESET_OFFSET", command.ext());
-        return new InvokeBrokerToResetOffset(
-                fields.text("group"),
-                fields.text("topic"),
-                fields.intOr("queueId", -1),
-                fields.optionalNumber("offset", Long.MIN_VALUE, Long.MAX_VALUE),
-                fields.number("timestamp", Long.MIN_VALUE, Long.MAX_VALUE),
-                fields.flag("isForce"));
-    }
+            HeaderMapper.spec(222, "INVOKE_BROKER_TO_RESET_OFFSET", InvokeBrokerToResetOffset.class);
 
     @Override
     public RequestSpec<InvokeBrokerToResetOffset> spec() {
@@ -46,13 +40,6 @@ public record InvokeBrokerToResetOffset(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("group", group)
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("offset", offset)
-                .put("timestamp", timestamp)
-                .put("isForce", isForce)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,11 @@
 package io.pharos.protocol.broker;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,26 +42,20 @@ public record LockQueues(
         queues = Collections.unmodifiableSortedSet(new TreeSet<>(queues));
     }
 
+    private record Body(
+            @Field(maxLength = BoundedText.MAX_NAME_CHARS) String consumerGroup,
+            @Field(maxLength = BoundedText.MAX_NAME_CHARS) String clientId,
+            SortedSet<MessageQueue> mqSet,
+            boolean onlyThisBroker) {}
+
     private static LockQueues decode(Command command, boolean unlock) {
         String what = (unlock ? UNLOCK : LOCK).name();
-        return Json.read(what, command.body(), json -> {
-            String[] names = new String[2];
-            boolean[] only = new boolean[1];
-            SortedSet<MessageQueue> queues = new TreeSet<>();
-            Json.object(what, json, (name, value) -> {
-                switch (name) {
-                    case "consumerGroup" -> names[0] = BoundedText.name(what, name, value);
-                    case "clientId" -> names[1] = BoundedText.name(what, name, value);
-                    case "onlyThisBroker" -> only[0] = Json.flag(value);
-                    case "mqSet" -> readQueues(what, value, queues);
-                    default -> value.skipChildren();
-                }
-            });
-            if (names[0] == null || names[0].isBlank() || names[1] == null || names[1].isBlank()) {
-                throw Json.refused(what, "it must have consumerGroup and clientId");
-            }
-            return new LockQueues(unlock, names[0], names[1], queues, only[0]);
-        });
+        JsonMapper mapper = ApacheJson.MAPPER.reading("mqSet", json -> readQueues(what, json));
+        Body read = mapper.decode(what, command.body(), Body.class);
+        if (read.consumerGroup.isBlank() || read.clientId.isBlank()) {
+            throw Json.refused(what, "it must have consumerGroup and clientId");
+        }
+        return new LockQueues(unlock, read.consumerGroup, read.clientId, read.mqSet, read.onlyThisBroker);
     }
 
     @Override
@@ -70,32 +65,18 @@ public record LockQueues(
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Json.write(json -> {
-            json.writeStartObject();
-            json.writeStringField("clientId", clientId);
-            json.writeStringField("consumerGroup", group);
-            writeQueues(json, "mqSet", queues);
-            json.writeBooleanField("onlyThisBroker", onlyThisBroker);
-            json.writeEndObject();
-        }));
+        return ByteBuffer.wrap(ApacheJson.MAPPER.encode(new Body(group, clientId, queues, onlyThisBroker)));
     }
 
-    private static void writeQueues(JsonGenerator json, String name, SortedSet<MessageQueue> queues)
-            throws IOException {
-        json.writeArrayFieldStart(name);
-        for (MessageQueue queue : queues) {
-            queue.write(json);
-        }
-        json.writeEndArray();
-    }
-
-    private static void readQueues(String what, JsonParser json, SortedSet<MessageQueue> into) throws IOException {
+    private static SortedSet<MessageQueue> readQueues(String what, JsonParser json) throws IOException {
+        SortedSet<MessageQueue> queues = new TreeSet<>();
         Json.list(what, json, element -> {
-            into.add(MessageQueue.read(element));
-            if (into.size() > MAX_QUEUES) {
+            queues.add(MessageQueue.read(element));
+            if (queues.size() > MAX_QUEUES) {
                 throw Json.refused(what, "it names more than " + MAX_QUEUES + " queues; send several requests");
             }
         });
+        return queues;
     }
 
     /**
@@ -103,33 +84,18 @@ public record LockQueues(
      *
      * @param locked the queues that the member now holds
      */
-    public record Answer(SortedSet<MessageQueue> locked) {
-        private static final String WHAT = "locked queues";
+    public record Answer(@Field("lockOKMQSet") SortedSet<MessageQueue> locked) {
 
         public Answer {
             locked = Collections.unmodifiableSortedSet(new TreeSet<>(locked));
         }
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                writeQueues(json, "lockOKMQSet", locked);
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(this);
         }
 
         public static Answer decode(ByteBuffer body) {
-            return Json.read(WHAT, body, json -> {
-                SortedSet<MessageQueue> queues = new TreeSet<>();
-                Json.object(WHAT, json, (name, value) -> {
-                    if (name.equals("lockOKMQSet")) {
-                        readQueues(WHAT, value, queues);
-                    } else {
-                        value.skipChildren();
-                    }
-                });
-                return new Answer(queues);
-            });
+            return ApacheJson.MAPPER.decode("locked queues", body, Answer.class);
         }
     }
 }

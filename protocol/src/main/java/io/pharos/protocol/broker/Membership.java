@@ -94,7 +94,10 @@ public record Membership(
 
     void write(JsonGenerator json) throws IOException {
         json.writeStartObject();
-        writeConsumeSettings(json, consumeType, messageModel, consumeFromWhere, group);
+        optional(json, "consumeFromWhere", consumeFromWhere);
+        optional(json, "consumeType", consumeType);
+        optional(json, "groupName", group);
+        optional(json, "messageModel", messageModel);
         json.writeArrayFieldStart("subscriptionDataSet");
         for (Subscription subscription : subscriptions.values()) {
             subscription.write(json);
@@ -104,21 +107,7 @@ public record Membership(
         json.writeEndObject();
     }
 
-    /** Writes the consume settings in Apache RocketMQ's field order. Null values are omitted. */
-    static void writeConsumeSettings(
-            JsonGenerator json,
-            @Nullable String consumeType,
-            @Nullable String messageModel,
-            @Nullable String consumeFromWhere,
-            @Nullable String group)
-            throws IOException {
-        optional(json, "consumeFromWhere", consumeFromWhere);
-        optional(json, "consumeType", consumeType);
-        optional(json, "groupName", group);
-        optional(json, "messageModel", messageModel);
-    }
-
-    static void optional(JsonGenerator json, String name, @Nullable String value) throws IOException {
+    private static void optional(JsonGenerator json, String name, @Nullable String value) throws IOException {
         if (value != null) {
             json.writeStringField(name, value);
         }

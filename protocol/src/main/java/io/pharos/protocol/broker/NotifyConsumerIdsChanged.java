@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * NOTIFY_CONSUMER_IDS_CHANGED (40), one-way, from the broker: a member joined or left one of the client's groups, so
@@ -14,12 +13,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record NotifyConsumerIdsChanged(String consumerGroup) implements Request {
     public static final RequestSpec<NotifyConsumerIdsChanged> SPEC =
-            new RequestSpec<>(40, "NOTIFY_CONSUMER_IDS_CHANGED", NotifyConsumerIdsChanged::decode);
-
-    private static NotifyConsumerIdsChanged decode(Command command) {
-        FieldReader fields = new FieldReader("NOTIFY_CONSUMER_IDS_CHANGED", command.ext());
-        return new NotifyConsumerIdsChanged(fields.text("consumerGroup"));
-    }
+            HeaderMapper.spec(40, "NOTIFY_CONSUMER_IDS_CHANGED", NotifyConsumerIdsChanged.class);
 
     @Override
     public RequestSpec<NotifyConsumerIdsChanged> spec() {
@@ -28,6 +22,6 @@ public record NotifyConsumerIdsChanged(String consumerGroup) implements Request 
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("consumerGroup", consumerGroup);
+        return HeaderMapper.encode(this);
     }
 }

@@ -65,11 +65,6 @@ public final class ObjectKeys {
         }));
     }
 
-    /** Writes a map of queues to numbers. */
-    static void writeNumbers(JsonGenerator json, Map<MessageQueue, Long> map) throws IOException {
-        write(json, map, (text, queue) -> queue.write(text), JsonGenerator::writeNumber);
-    }
-
     /** Writes a map of numbers to numbers, with bare keys. */
     public static void writeBareNumbers(JsonGenerator json, Map<Integer, Long> map) throws IOException {
         write(json, map, JsonGenerator::writeNumber, JsonGenerator::writeNumber);
@@ -96,17 +91,6 @@ public final class ObjectKeys {
      */
     static <T> T read(String what, ByteBuffer body, Json.Reading<T> reading) {
         return Json.read(what, ByteBuffer.wrap(quoteObjectKeys(body)), reading);
-    }
-
-    /** Reads a map with queues for keys, within {@link #read(String, ByteBuffer, Json.Reading)}. */
-    static <V> SortedMap<MessageQueue, V> readQueues(String what, JsonParser json, Parse<V> value) throws IOException {
-        SortedMap<MessageQueue, V> map = new TreeMap<>();
-        Json.object(what, json, (name, member) -> {
-            MessageQueue queue =
-                    Json.read(what, ByteBuffer.wrap(name.getBytes(StandardCharsets.UTF_8)), MessageQueue::read);
-            map.put(queue, value.read(member));
-        });
-        return map;
     }
 
     /** Turns each object key into a string, which makes the body valid JSON. Other bytes are unchanged. */

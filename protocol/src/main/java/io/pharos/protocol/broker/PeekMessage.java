@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * PEEK_MESSAGE (200052): reads the messages that a pop would deliver next, and changes nothing.
@@ -14,17 +14,13 @@ import io.pharos.protocol.frame.RequestSpec;
  *
  * @param queueId -1 for any queue
  */
-public record PeekMessage(String group, String topic, int queueId, int maxMessages) implements Request {
-    public static final RequestSpec<PeekMessage> SPEC = new RequestSpec<>(200_052, "PEEK_MESSAGE", PeekMessage::decode);
-
-    private static PeekMessage decode(Command command) {
-        FieldReader fields = new FieldReader(SPEC.name(), command.ext());
-        return new PeekMessage(
-                fields.text("consumerGroup"),
-                fields.text("topic"),
-                (int) fields.number("queueId", Integer.MIN_VALUE, Integer.MAX_VALUE),
-                (int) fields.number("maxMsgNums", 1, Integer.MAX_VALUE));
-    }
+public record PeekMessage(
+        @Field("consumerGroup") String group,
+        String topic,
+        int queueId,
+        @Field(value = "maxMsgNums", min = 1) int maxMessages)
+        implements Request {
+    public static final RequestSpec<PeekMessage> SPEC = HeaderMapper.spec(200_052, "PEEK_MESSAGE", PeekMessage.class);
 
     @Override
     public RequestSpec<PeekMessage> spec() {
@@ -33,11 +29,6 @@ public record PeekMessage(String group, String topic, int queueId, int maxMessag
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", group)
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("maxMsgNums", maxMessages)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,24 +1,18 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * POLLING_INFO (200055): counts the pops that wait.
  *
  * <p>Responses: 0 with {@link #answer}. Source: Apache RocketMQ's {@code PollingInfoRequestHeader}.
  */
-public record PollingInfo(String group, String topic, int queueId) implements Request {
-    public static final RequestSpec<PollingInfo> SPEC = new RequestSpec<>(200_055, "POLLING_INFO", PollingInfo::decode);
-
-    private static PollingInfo decode(Command command) {
-        FieldReader fields = new FieldReader(SPEC.name(), command.ext());
-        return new PollingInfo(fields.text("consumerGroup"), fields.text("topic"), (int)
-                fields.number("queueId", Integer.MIN_VALUE, Integer.MAX_VALUE));
-    }
+public record PollingInfo(@Field("consumerGroup") String group, String topic, int queueId) implements Request {
+    public static final RequestSpec<PollingInfo> SPEC = HeaderMapper.spec(200_055, "POLLING_INFO", PollingInfo.class);
 
     /** Header of the response. */
     public static ExtFields answer(int waiting) {
@@ -32,10 +26,6 @@ public record PollingInfo(String group, String topic, int queueId) implements Re
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", group)
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,30 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param queueId -1 for any queue
  */
 public record PopNotification(
-        String group,
+        @Field("consumerGroup") String group,
         String topic,
         int queueId,
-        long pollMillis,
-        long bornMillis,
-        boolean ordered,
-        @Nullable String attemptId)
+        @Field(value = "pollTime", orElse = "0") long pollMillis,
+        @Field(value = "bornTime", orElse = "0") long bornMillis,
+        @Field("order") boolean ordered,
+
+        @Field(maxLength = PopMessage.MAX_ATTEMPT_ID_CHARS) @Nullable
+        String attemptId)
         implements Request {
     public static final RequestSpec<PopNotification> SPEC =
-            new RequestSpec<>(200_054, "NOTIFICATION", PopNotification::decode);
-
-    private static final int MAX_ATTEMPT_ID_CHARS = 512;
-
-    private static PopNotification decode(Command command) {
-        FieldReader fields = new FieldReader(SPEC.name(), command.ext());
-        return new PopNotification(
-                fields.text("consumerGroup"),
-                fields.text("topic"),
-                (int) fields.number("queueId", Integer.MIN_VALUE, Integer.MAX_VALUE),
-                fields.numberOr("pollTime", 0),
-                fields.numberOr("bornTime", 0),
-                fields.flag("order"),
-                fields.optionalText("attemptId", MAX_ATTEMPT_ID_CHARS));
-    }
+            HeaderMapper.spec(200_054, "NOTIFICATION", PopNotification.class);
 
     /** Header of the response. */
     public static ExtFields answer(boolean hasMessages, boolean pollingFull) {
@@ -55,14 +43,6 @@ public record PopNotification(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", group)
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("pollTime", pollMillis)
-                .put("bornTime", bornMillis)
-                .put("order", ordered)
-                .put("attemptId", attemptId)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -6,6 +6,8 @@ import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.json.Json;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,27 +32,21 @@ public record QueryAssignment(String topic, String group, String clientId, Strin
                 fields.text("messageModel").equals("BROADCASTING"));
     }
 
+    private record Assignment(MessageQueue messageQueue, String mode) {}
+
     /**
      * Body of the response.
      *
      * @param queues null if they are unknown, on which a client keeps its assignment
      */
     public static byte[] answer(@Nullable Collection<MessageQueue> queues, boolean pop) {
-        return Json.write(json -> {
-            json.writeStartObject();
-            if (queues != null) {
-                json.writeArrayFieldStart("messageQueueAssignments");
-                for (MessageQueue queue : queues) {
-                    json.writeStartObject();
-                    json.writeFieldName("messageQueue");
-                    queue.write(json);
-                    json.writeStringField("mode", pop ? "POP" : "PULL");
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-        });
+        if (queues == null) {
+            return ApacheJson.MAPPER.encode(Map.of());
+        }
+        List<Assignment> assignments = queues.stream()
+                .map(queue -> new Assignment(queue, pop ? "POP" : "PULL"))
+                .toList();
+        return ApacheJson.MAPPER.encode(Map.of("messageQueueAssignments", assignments));
     }
 
     @Override

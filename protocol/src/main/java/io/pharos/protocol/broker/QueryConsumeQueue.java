@@ -1,11 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,22 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueryConsumeQueue(
         String topic,
-        int queueId,
+        @Field(min = 0) int queueId,
         long index,
         int count,
         @Nullable String consumerGroup) implements Request {
     public static final RequestSpec<QueryConsumeQueue> SPEC =
-            new RequestSpec<>(321, "QUERY_CONSUME_QUEUE", QueryConsumeQueue::decode);
-
-    private static QueryConsumeQueue decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_CONSUME_QUEUE", command.ext());
-        return new QueryConsumeQueue(
-                fields.text("topic"),
-                (int) fields.number("queueId", 0, Integer.MAX_VALUE),
-                fields.number("index", Long.MIN_VALUE, Long.MAX_VALUE),
-                (int) fields.number("count", Integer.MIN_VALUE, Integer.MAX_VALUE),
-                fields.optionalText("consumerGroup"));
-    }
+            HeaderMapper.spec(321, "QUERY_CONSUME_QUEUE", QueryConsumeQueue.class);
 
     @Override
     public RequestSpec<QueryConsumeQueue> spec() {
@@ -47,13 +36,7 @@ public record QueryConsumeQueue(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("index", index)
-                .put("count", count)
-                .put("consumerGroup", consumerGroup)
-                .build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -66,38 +49,17 @@ public record QueryConsumeQueue(
      * @param min offset of the first entry
      */
     public record Answer(
-            @Nullable Subscription subscription, @Nullable String filterData, List<Entry> entries, long max, long min) {
+            @Field("subscriptionData") @Nullable Subscription subscription,
+            @Nullable String filterData,
+            @Field("queueData") List<Entry> entries,
+            @Field("maxQueueIndex") long max,
+            @Field("minQueueIndex") long min) {
         public Answer {
             entries = List.copyOf(entries);
         }
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                if (filterData != null) {
-                    json.writeStringField("filterData", filterData);
-                }
-                json.writeNumberField("maxQueueIndex", max);
-                json.writeNumberField("minQueueIndex", min);
-                json.writeArrayFieldStart("queueData");
-                for (Entry entry : entries) {
-                    json.writeStartObject();
-                    json.writeBooleanField("eval", entry.selected);
-                    if (entry.note != null) {
-                        json.writeStringField("msg", entry.note);
-                    }
-                    json.writeNumberField("physicOffset", entry.physicalOffset);
-                    json.writeNumberField("physicSize", entry.size);
-                    json.writeNumberField("tagsCode", entry.tagsCode);
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
-                if (subscription != null) {
-                    json.writeFieldName("subscriptionData");
-                    subscription.write(json);
-                }
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(this);
         }
     }
 
@@ -111,9 +73,9 @@ public record QueryConsumeQueue(
      * @param note a human-readable remark; null for none
      */
     public record Entry(
-            long physicalOffset,
-            int size,
+            @Field("physicOffset") long physicalOffset,
+            @Field("physicSize") int size,
             long tagsCode,
-            boolean selected,
-            @Nullable String note) {}
+            @Field("eval") boolean selected,
+            @Field("msg") @Nullable String note) {}
 }

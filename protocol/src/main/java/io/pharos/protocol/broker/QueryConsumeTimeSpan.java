@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * QUERY_CONSUME_TIME_SPAN (303): the time range of a topic's messages, and the delay of a group.
@@ -17,12 +16,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record QueryConsumeTimeSpan(String topic, String group) implements Request {
     public static final RequestSpec<QueryConsumeTimeSpan> SPEC =
-            new RequestSpec<>(303, "QUERY_CONSUME_TIME_SPAN", QueryConsumeTimeSpan::decode);
-
-    private static QueryConsumeTimeSpan decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_CONSUME_TIME_SPAN", command.ext());
-        return new QueryConsumeTimeSpan(fields.text("topic"), fields.text("group"));
-    }
+            HeaderMapper.spec(303, "QUERY_CONSUME_TIME_SPAN", QueryConsumeTimeSpan.class);
 
     @Override
     public RequestSpec<QueryConsumeTimeSpan> spec() {
@@ -31,6 +25,6 @@ public record QueryConsumeTimeSpan(String topic, String group) implements Reques
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("topic", topic).put("group", group).build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,22 +22,13 @@ import org.jspecify.annotations.Nullable;
 public record QueryConsumerOffset(
         String consumerGroup,
         String topic,
-        int queueId,
+        @Field(min = 0) int queueId,
         @Nullable Boolean setZeroIfNotFound) implements Request {
     public static final RequestSpec<QueryConsumerOffset> SPEC =
-            new RequestSpec<>(14, "QUERY_CONSUMER_OFFSET", QueryConsumerOffset::decode);
+            HeaderMapper.spec(14, "QUERY_CONSUMER_OFFSET", QueryConsumerOffset.class);
 
     /** A field of a Pharos broker's response 22: the queue's first message that is newer than the group's first subscription. */
     public static final String ADDED_QUEUE_OFFSET = "pharosAddedQueueOffset";
-
-    private static QueryConsumerOffset decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_CONSUMER_OFFSET", command.ext());
-        return new QueryConsumerOffset(
-                fields.text("consumerGroup"),
-                fields.text("topic"),
-                (int) fields.number("queueId", 0, Integer.MAX_VALUE),
-                fields.optionalFlag("setZeroIfNotFound"));
-    }
 
     @Override
     public RequestSpec<QueryConsumerOffset> spec() {
@@ -46,12 +37,7 @@ public record QueryConsumerOffset(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", consumerGroup)
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("setZeroIfNotFound", setZeroIfNotFound)
-                .build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -62,13 +48,12 @@ public record QueryConsumerOffset(
     public record Answer(long offset) {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("QUERY_CONSUMER_OFFSET response", ext)
-                    .number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
+            return HeaderMapper.decode("QUERY_CONSUMER_OFFSET response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("offset", Long.toString(offset));
+            return HeaderMapper.encode(this);
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record QueryCorrectionOffset(@Nullable String filterGroups, String compareGroup, String topic)
         implements Request {
     public static final RequestSpec<QueryCorrectionOffset> SPEC =
-            new RequestSpec<>(308, "QUERY_CORRECTION_OFFSET", QueryCorrectionOffset::decode);
-
-    private static QueryCorrectionOffset decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_CORRECTION_OFFSET", command.ext());
-        return new QueryCorrectionOffset(
-                fields.optionalText("filterGroups"), fields.text("compareGroup"), fields.text("topic"));
-    }
+            HeaderMapper.spec(308, "QUERY_CORRECTION_OFFSET", QueryCorrectionOffset.class);
 
     @Override
     public RequestSpec<QueryCorrectionOffset> spec() {
@@ -36,10 +29,6 @@ public record QueryCorrectionOffset(@Nullable String filterGroups, String compar
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("filterGroups", filterGroups)
-                .put("compareGroup", compareGroup)
-                .put("topic", topic)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

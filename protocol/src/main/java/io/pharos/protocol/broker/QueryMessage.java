@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,27 +30,14 @@ public record QueryMessage(
         long endTimestamp,
         @Nullable String indexType,
         @Nullable String lastKey,
+
+        @Field(value = "_UNIQUE_KEY_QUERY", omitEmpty = true)
         boolean unique)
         implements Request {
-    public static final RequestSpec<QueryMessage> SPEC = new RequestSpec<>(12, "QUERY_MESSAGE", QueryMessage::decode);
+    public static final RequestSpec<QueryMessage> SPEC = HeaderMapper.spec(12, "QUERY_MESSAGE", QueryMessage.class);
 
     /** Index type of tags. */
     public static final String TAG = "T";
-
-    private static final String UNIQUE = "_UNIQUE_KEY_QUERY";
-
-    private static QueryMessage decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_MESSAGE", command.ext());
-        return new QueryMessage(
-                fields.text("topic"),
-                fields.text("key"),
-                (int) fields.number("maxNum", Integer.MIN_VALUE, Integer.MAX_VALUE),
-                fields.number("beginTimestamp", Long.MIN_VALUE, Long.MAX_VALUE),
-                fields.number("endTimestamp", Long.MIN_VALUE, Long.MAX_VALUE),
-                fields.optionalText("indexType"),
-                fields.optionalText("lastKey"),
-                fields.flag(UNIQUE));
-    }
 
     @Override
     public RequestSpec<QueryMessage> spec() {
@@ -59,16 +46,7 @@ public record QueryMessage(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("key", key)
-                .put("maxNum", maxNum)
-                .put("beginTimestamp", beginTimestamp)
-                .put("endTimestamp", endTimestamp)
-                .put("indexType", indexType)
-                .put("lastKey", lastKey)
-                .put(UNIQUE, unique ? "true" : null)
-                .build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -81,18 +59,12 @@ public record QueryMessage(
     public record Answer(long indexLastUpdateTimestamp, long indexLastUpdatePhyoffset) {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            FieldReader fields = new FieldReader("QUERY_MESSAGE response", ext);
-            return new Answer(
-                    fields.number("indexLastUpdateTimestamp", Long.MIN_VALUE, Long.MAX_VALUE),
-                    fields.number("indexLastUpdatePhyoffset", Long.MIN_VALUE, Long.MAX_VALUE));
+            return HeaderMapper.decode("QUERY_MESSAGE response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.builder()
-                    .put("indexLastUpdateTimestamp", indexLastUpdateTimestamp)
-                    .put("indexLastUpdatePhyoffset", indexLastUpdatePhyoffset)
-                    .build();
+            return HeaderMapper.encode(this);
         }
     }
 }

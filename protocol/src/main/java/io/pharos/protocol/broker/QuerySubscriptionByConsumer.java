@@ -1,14 +1,10 @@
 package io.pharos.protocol.broker;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
-import java.io.IOException;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record QuerySubscriptionByConsumer(
         String group, @Nullable String topic) implements Request {
     public static final RequestSpec<QuerySubscriptionByConsumer> SPEC =
-            new RequestSpec<>(345, "QUERY_SUBSCRIPTION_BY_CONSUMER", QuerySubscriptionByConsumer::decode);
-
-    private static QuerySubscriptionByConsumer decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_SUBSCRIPTION_BY_CONSUMER", command.ext());
-        return new QuerySubscriptionByConsumer(fields.text("group"), fields.optionalText("topic"));
-    }
-
-    static @Nullable Subscription optional(JsonParser json) throws IOException {
-        return json.currentToken() == JsonToken.VALUE_NULL ? null : Subscription.read(json);
-    }
+            HeaderMapper.spec(345, "QUERY_SUBSCRIPTION_BY_CONSUMER", QuerySubscriptionByConsumer.class);
 
     @Override
     public RequestSpec<QuerySubscriptionByConsumer> spec() {
@@ -42,7 +29,7 @@ public record QuerySubscriptionByConsumer(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("group", group).put("topic", topic).build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -55,36 +42,14 @@ public record QuerySubscriptionByConsumer(
     public record Answer(
             @Nullable String group,
             @Nullable String topic,
-            @Nullable Subscription subscription) {
-        private static final String WHAT = "subscription of a group";
+            @Field("subscriptionData") @Nullable Subscription subscription) {
 
         public byte[] encode() {
-            return Json.write(json -> {
-                json.writeStartObject();
-                Membership.optional(json, "group", group);
-                if (subscription != null) {
-                    json.writeFieldName("subscriptionData");
-                    subscription.write(json);
-                }
-                Membership.optional(json, "topic", topic);
-                json.writeEndObject();
-            });
+            return ApacheJson.MAPPER.encode(this);
         }
 
         public static Answer decode(ByteBuffer body) {
-            return Json.read(WHAT, body, json -> {
-                String[] texts = new String[2];
-                Subscription[] subscription = new Subscription[1];
-                Json.object(WHAT, json, (name, value) -> {
-                    switch (name) {
-                        case "group" -> texts[0] = Json.text(value);
-                        case "topic" -> texts[1] = Json.text(value);
-                        case "subscriptionData" -> subscription[0] = optional(value);
-                        default -> value.skipChildren();
-                    }
-                });
-                return new Answer(texts[0], texts[1], subscription[0]);
-            });
+            return ApacheJson.MAPPER.decode("subscription of a group", body, Answer.class);
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -22,12 +21,7 @@ import java.util.TreeSet;
  */
 public record QueryTopicConsumeByWho(String topic) implements Request {
     public static final RequestSpec<QueryTopicConsumeByWho> SPEC =
-            new RequestSpec<>(300, "QUERY_TOPIC_CONSUME_BY_WHO", QueryTopicConsumeByWho::decode);
-
-    private static QueryTopicConsumeByWho decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_TOPIC_CONSUME_BY_WHO", command.ext());
-        return new QueryTopicConsumeByWho(fields.text("topic"));
-    }
+            HeaderMapper.spec(300, "QUERY_TOPIC_CONSUME_BY_WHO", QueryTopicConsumeByWho.class);
 
     @Override
     public RequestSpec<QueryTopicConsumeByWho> spec() {
@@ -36,7 +30,7 @@ public record QueryTopicConsumeByWho(String topic) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("topic", topic);
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -44,23 +38,18 @@ public record QueryTopicConsumeByWho(String topic) implements Request {
      *
      * @param groups their names
      */
-    public record Answer(SortedSet<String> groups) {
-        private static final String WHAT = "group list";
+    public record Answer(@Field("groupList") SortedSet<String> groups) {
 
         public Answer {
             groups = Collections.unmodifiableSortedSet(new TreeSet<>(groups));
         }
 
         public byte[] encode() {
-            return Texts.write("groupList", groups);
+            return ApacheJson.MAPPER.encode(this);
         }
 
         public static Answer decode(ByteBuffer body) {
-            return Json.read(WHAT, body, json -> {
-                SortedSet<String> groups = new TreeSet<>();
-                Json.object(WHAT, json, (name, value) -> Texts.read(WHAT, name.equals("groupList"), value, groups));
-                return new Answer(groups);
-            });
+            return ApacheJson.MAPPER.decode("group list", body, Answer.class);
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * QUERY_TOPICS_BY_CONSUMER (343): the topics in which a group has offsets.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record QueryTopicsByConsumer(String group) implements Request {
     public static final RequestSpec<QueryTopicsByConsumer> SPEC =
-            new RequestSpec<>(343, "QUERY_TOPICS_BY_CONSUMER", QueryTopicsByConsumer::decode);
-
-    private static QueryTopicsByConsumer decode(Command command) {
-        FieldReader fields = new FieldReader("QUERY_TOPICS_BY_CONSUMER", command.ext());
-        return new QueryTopicsByConsumer(fields.text("group"));
-    }
+            HeaderMapper.spec(343, "QUERY_TOPICS_BY_CONSUMER", QueryTopicsByConsumer.class);
 
     @Override
     public RequestSpec<QueryTopicsByConsumer> spec() {
@@ -30,6 +24,6 @@ public record QueryTopicsByConsumer(String group) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("group", group);
+        return HeaderMapper.encode(this);
     }
 }

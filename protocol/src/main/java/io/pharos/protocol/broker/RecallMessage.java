@@ -1,12 +1,11 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.message.RecallHandle;
-import java.util.Objects;
 
 /**
  * RECALL_MESSAGE (370): cancels a timed message before it is due.
@@ -18,17 +17,11 @@ import java.util.Objects;
  * @param topic the message's real topic
  * @param handle from the send response; see {@link RecallHandle}
  */
-public record RecallMessage(String producerGroup, String topic, String handle) implements Request {
-    public static final RequestSpec<RecallMessage> SPEC =
-            new RequestSpec<>(370, "RECALL_MESSAGE", RecallMessage::decode);
-
-    private static RecallMessage decode(Command command) {
-        FieldReader fields = new FieldReader("RECALL_MESSAGE", command.ext());
-        return new RecallMessage(
-                Objects.requireNonNullElse(fields.optionalText("producerGroup"), ""),
-                fields.text("topic"),
-                fields.text("recallHandle"));
-    }
+public record RecallMessage(
+        @Field(orElse = "") String producerGroup,
+        String topic,
+        @Field("recallHandle") String handle) implements Request {
+    public static final RequestSpec<RecallMessage> SPEC = HeaderMapper.spec(370, "RECALL_MESSAGE", RecallMessage.class);
 
     @Override
     public RequestSpec<RecallMessage> spec() {
@@ -37,10 +30,6 @@ public record RecallMessage(String producerGroup, String topic, String handle) i
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("producerGroup", producerGroup)
-                .put("topic", topic)
-                .put("recallHandle", handle)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

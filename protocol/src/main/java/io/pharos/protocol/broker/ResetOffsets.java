@@ -1,7 +1,7 @@
 package io.pharos.protocol.broker;
 
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -13,20 +13,14 @@ import java.util.TreeMap;
  *
  * @param offsets by queue
  */
-public record ResetOffsets(SortedMap<MessageQueue, Long> offsets) {
-    private static final String WHAT = "reset offsets";
+public record ResetOffsets(@Field("offsetTable") SortedMap<MessageQueue, Long> offsets) {
 
     public ResetOffsets {
         offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
     }
 
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeFieldName("offsetTable");
-            ObjectKeys.writeNumbers(json, offsets);
-            json.writeEndObject();
-        });
+        return ApacheJson.MAPPER.encode(this);
     }
 
     /**
@@ -35,16 +29,6 @@ public record ResetOffsets(SortedMap<MessageQueue, Long> offsets) {
      * @throws RequestFailed if the body is malformed
      */
     public static ResetOffsets decode(ByteBuffer body) {
-        return ObjectKeys.read(WHAT, body, json -> {
-            SortedMap<MessageQueue, Long> offsets = new TreeMap<>();
-            Json.object(WHAT, json, (name, value) -> {
-                if (name.equals("offsetTable")) {
-                    offsets.putAll(ObjectKeys.readQueues(WHAT, value, number -> Json.number(WHAT, number)));
-                } else {
-                    value.skipChildren();
-                }
-            });
-            return new ResetOffsets(offsets);
-        });
+        return ApacheJson.decodeWithQueueKeys("reset offsets", body, ResetOffsets.class);
     }
 }

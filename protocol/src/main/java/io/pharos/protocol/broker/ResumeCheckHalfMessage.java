@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * RESUME_CHECK_HALF_MESSAGE (323): reopens a transaction that the broker has discarded.
@@ -13,13 +13,9 @@ import io.pharos.protocol.frame.RequestSpec;
  *
  * @param messageId the broker's id of a message in {@code TRANS_CHECK_MAX_TIME_TOPIC}
  */
-public record ResumeCheckHalfMessage(String messageId) implements Request {
+public record ResumeCheckHalfMessage(@Field("msgId") String messageId) implements Request {
     public static final RequestSpec<ResumeCheckHalfMessage> SPEC =
-            new RequestSpec<>(323, "RESUME_CHECK_HALF_MESSAGE", ResumeCheckHalfMessage::decode);
-
-    private static ResumeCheckHalfMessage decode(Command command) {
-        return new ResumeCheckHalfMessage(new FieldReader("RESUME_CHECK_HALF_MESSAGE", command.ext()).text("msgId"));
-    }
+            HeaderMapper.spec(323, "RESUME_CHECK_HALF_MESSAGE", ResumeCheckHalfMessage.class);
 
     @Override
     public RequestSpec<ResumeCheckHalfMessage> spec() {
@@ -28,6 +24,6 @@ public record ResumeCheckHalfMessage(String messageId) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("msgId", messageId).build();
+        return HeaderMapper.encode(this);
     }
 }

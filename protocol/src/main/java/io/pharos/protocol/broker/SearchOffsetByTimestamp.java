@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,13 +64,12 @@ public record SearchOffsetByTimestamp(
     public record Answer(long offset) {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("SEARCH_OFFSET_BY_TIMESTAMP response", ext)
-                    .number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
+            return HeaderMapper.decode("SEARCH_OFFSET_BY_TIMESTAMP response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("offset", Long.toString(offset));
+            return HeaderMapper.encode(this);
         }
     }
 }

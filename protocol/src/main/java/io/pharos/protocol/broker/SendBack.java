@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxReconsumeTimes attempts before the message becomes a dead letter; null for the group's setting
  */
 public record SendBack(
-        long physicalOffset,
+        @Field(value = "offset", min = 0) long physicalOffset,
         String group,
         int delayLevel,
         @Nullable String originMsgId,
@@ -31,20 +31,7 @@ public record SendBack(
         boolean unitMode,
         @Nullable Integer maxReconsumeTimes)
         implements Request {
-    public static final RequestSpec<SendBack> SPEC = new RequestSpec<>(36, "CONSUMER_SEND_MSG_BACK", SendBack::decode);
-
-    private static SendBack decode(Command command) {
-        FieldReader fields = new FieldReader("CONSUMER_SEND_MSG_BACK", command.ext());
-        Long max = fields.optionalNumber("maxReconsumeTimes", Integer.MIN_VALUE, Integer.MAX_VALUE);
-        return new SendBack(
-                fields.number("offset", 0, Long.MAX_VALUE),
-                fields.text("group"),
-                (int) fields.number("delayLevel", Integer.MIN_VALUE, Integer.MAX_VALUE),
-                fields.optionalText("originMsgId"),
-                fields.optionalText("originTopic"),
-                fields.flag("unitMode"),
-                max == null ? null : (Integer) max.intValue());
-    }
+    public static final RequestSpec<SendBack> SPEC = HeaderMapper.spec(36, "CONSUMER_SEND_MSG_BACK", SendBack.class);
 
     @Override
     public RequestSpec<SendBack> spec() {
@@ -53,14 +40,6 @@ public record SendBack(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("offset", physicalOffset)
-                .put("group", group)
-                .put("delayLevel", delayLevel)
-                .put("originMsgId", originMsgId)
-                .put("originTopic", originTopic)
-                .put("unitMode", unitMode)
-                .put("maxReconsumeTimes", maxReconsumeTimes)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param consumerGroup null for none
  */
 public record UnregisterClient(
-        String clientId,
+        @Field("clientID") String clientId,
         @Nullable String producerGroup,
         @Nullable String consumerGroup) implements Request {
     public static final RequestSpec<UnregisterClient> SPEC =
-            new RequestSpec<>(35, "UNREGISTER_CLIENT", UnregisterClient::decode);
-
-    private static UnregisterClient decode(Command command) {
-        FieldReader fields = new FieldReader("UNREGISTER_CLIENT", command.ext());
-        return new UnregisterClient(
-                fields.text("clientID"), fields.optionalText("producerGroup"), fields.optionalText("consumerGroup"));
-    }
+            HeaderMapper.spec(35, "UNREGISTER_CLIENT", UnregisterClient.class);
 
     @Override
     public RequestSpec<UnregisterClient> spec() {
@@ -36,10 +30,6 @@ public record UnregisterClient(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("clientID", clientId)
-                .put("producerGroup", producerGroup)
-                .put("consumerGroup", consumerGroup)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 
 /**
@@ -15,11 +15,7 @@ import java.nio.ByteBuffer;
  */
 public record UpdateBrokerConfig(ByteBuffer body) implements Request {
     public static final RequestSpec<UpdateBrokerConfig> SPEC =
-            new RequestSpec<>(25, "UPDATE_BROKER_CONFIG", UpdateBrokerConfig::decode);
-
-    private static UpdateBrokerConfig decode(Command command) {
-        return new UpdateBrokerConfig(command.body());
-    }
+            HeaderMapper.spec(25, "UPDATE_BROKER_CONFIG", UpdateBrokerConfig.class);
 
     @Override
     public RequestSpec<UpdateBrokerConfig> spec() {

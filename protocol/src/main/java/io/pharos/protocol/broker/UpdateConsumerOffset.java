@@ -1,10 +1,10 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * UPDATE_CONSUMER_OFFSET (15): commits the consumer offset of a group in a queue. Usually one-way.
@@ -18,19 +18,10 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param queueId 0 or more
  * @param commitOffset of the next message to consume; validated by the handler, which uses a specific response code
  */
-public record UpdateConsumerOffset(String consumerGroup, String topic, int queueId, long commitOffset)
-        implements Request {
+public record UpdateConsumerOffset(
+        String consumerGroup, String topic, @Field(min = 0) int queueId, long commitOffset) implements Request {
     public static final RequestSpec<UpdateConsumerOffset> SPEC =
-            new RequestSpec<>(15, "UPDATE_CONSUMER_OFFSET", UpdateConsumerOffset::decode);
-
-    private static UpdateConsumerOffset decode(Command command) {
-        FieldReader fields = new FieldReader("UPDATE_CONSUMER_OFFSET", command.ext());
-        return new UpdateConsumerOffset(
-                fields.text("consumerGroup"),
-                fields.text("topic"),
-                (int) fields.number("queueId", 0, Integer.MAX_VALUE),
-                fields.number("commitOffset", Long.MIN_VALUE, Long.MAX_VALUE));
-    }
+            HeaderMapper.spec(15, "UPDATE_CONSUMER_OFFSET", UpdateConsumerOffset.class);
 
     @Override
     public RequestSpec<UpdateConsumerOffset> spec() {
@@ -39,11 +30,6 @@ public record UpdateConsumerOffset(String consumerGroup, String topic, int queue
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", consumerGroup)
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("commitOffset", commitOffset)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

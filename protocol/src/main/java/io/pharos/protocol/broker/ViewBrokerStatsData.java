@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * VIEW_BROKER_STATS_DATA (315): the statistics of one counter for the last minute, hour and day.
@@ -17,12 +16,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record ViewBrokerStatsData(String statsName, String statsKey) implements Request {
     public static final RequestSpec<ViewBrokerStatsData> SPEC =
-            new RequestSpec<>(315, "VIEW_BROKER_STATS_DATA", ViewBrokerStatsData::decode);
-
-    private static ViewBrokerStatsData decode(Command command) {
-        FieldReader fields = new FieldReader("VIEW_BROKER_STATS_DATA", command.ext());
-        return new ViewBrokerStatsData(fields.text("statsName"), fields.text("statsKey"));
-    }
+            HeaderMapper.spec(315, "VIEW_BROKER_STATS_DATA", ViewBrokerStatsData.class);
 
     @Override
     public RequestSpec<ViewBrokerStatsData> spec() {
@@ -31,9 +25,6 @@ public record ViewBrokerStatsData(String statsName, String statsKey) implements 
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("statsName", statsName)
-                .put("statsKey", statsKey)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ViewMessageById(@Nullable String topic, long offset) implements Request {
     public static final RequestSpec<ViewMessageById> SPEC =
-            new RequestSpec<>(33, "VIEW_MESSAGE_BY_ID", ViewMessageById::decode);
-
-    private static ViewMessageById decode(Command command) {
-        FieldReader fields = new FieldReader("VIEW_MESSAGE_BY_ID", command.ext());
-        return new ViewMessageById(
-                fields.optionalText("topic"), fields.number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
-    }
+            HeaderMapper.spec(33, "VIEW_MESSAGE_BY_ID", ViewMessageById.class);
 
     @Override
     public RequestSpec<ViewMessageById> spec() {
@@ -33,6 +26,6 @@ public record ViewMessageById(@Nullable String topic, long offset) implements Re
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("topic", topic).put("offset", offset).build();
+        return HeaderMapper.encode(this);
     }
 }

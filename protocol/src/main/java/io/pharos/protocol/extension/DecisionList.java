@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,72 +22,41 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the clock of the name server that wrote it, in epoch milliseconds
  * @param decisions at most one per key
  */
-public record DecisionList(long nowMillis, List<Decision> decisions) {
+public record DecisionList(@Field("now") long nowMillis, List<Decision> decisions) {
     private static final String WHAT = "decision list";
+    private static final JsonMapper JSON = mapper(WHAT, "decisions");
 
     public DecisionList {
         decisions = List.copyOf(decisions);
     }
 
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeNumberField("now", nowMillis);
-            json.writeFieldName("decisions");
-            write(json, decisions);
-            json.writeEndObject();
-        });
+        return JSON.encode(this);
     }
 
     /** Decodes a body. One invalid decision rejects the whole body. */
     public static DecisionList decode(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            long[] now = {0};
-            List<Decision> decisions = new ArrayList<>();
-            Json.object(WHAT, json, (name, value) -> {
-                switch (name) {
-                    case "now" -> now[0] = Json.number(WHAT, value);
-                    case "decisions" -> decisions.addAll(read(WHAT, value));
-                    default -> value.skipChildren();
-                }
-            });
-            return new DecisionList(now[0], decisions);
-        });
+        return JSON.decode(WHAT, body, DecisionList.class);
+    }
+
+    /** Returns the mapper of a body in which this member is a list of decisions. */
+    static JsonMapper mapper(String what, String member) {
+        return JsonMapper.LENIENT.with(member, json -> read(what, json), (all, json) -> write(json, all));
     }
 
     static void write(JsonGenerator json, List<Decision> decisions) throws IOException {
-        json.writeStartArray();
-        for (Decision decision : decisions) {
-            json.writeStartObject();
-            writeText(json, "topic", decision.key().topic());
-            writeText(json, "cluster", decision.key().cluster());
-            writeText(json, "brokerName", decision.key().brokerName());
-            json.writeStringField("stamp", decision.stamp().text());
-            json.writeBooleanField("fenced", decision.fenced());
-            json.writeNumberField("since", decision.atMillis());
-            json.writeStringField("address", decision.by().address());
-            String credential = decision.by().credential();
-            writeText(json, "credential", credential == null ? "" : credential);
-            writeText(json, "reason", decision.reason());
-            Long expiry = decision.expiresAtMillis();
-            if (expiry != null) {
-                json.writeNumberField("expiresAt", expiry);
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        JsonMapper.LENIENT.write(decisions.stream().map(Entry::of).toList(), json);
     }
 
     static List<Decision> read(String what, JsonParser json) throws IOException {
         List<Decision> decisions = new ArrayList<>();
         Set<FenceKey> keys = new HashSet<>();
+        JsonMapper entries = JsonMapper.LENIENT.reading("fenced", value -> Entry.readFenced(what, value));
         if (json.currentToken() != JsonToken.START_ARRAY) {
             throw Json.refused(what, "decisions must be an array");
         }
         while (json.nextToken() == JsonToken.START_OBJECT) {
-            Fields fields = new Fields();
-            Json.object(what, json, (name, value) -> fields.readField(what, name, value));
-            Decision decision = fields.decision(what);
+            Decision decision = entries.read(what, json, Entry.class).decision(what);
             if (!keys.add(decision.key())) {
                 throw Json.refused(what, "two decisions about " + decision.key().shown());
             }
@@ -97,40 +68,30 @@ public record DecisionList(long nowMillis, List<Decision> decisions) {
         return decisions;
     }
 
-    private static void writeText(JsonGenerator json, String name, String text) throws IOException {
-        if (!text.isEmpty()) {
-            json.writeStringField(name, text);
-        }
-    }
-
-    /** Collects the fields of one decision during parsing. */
-    private static final class Fields {
-        private String topic = "";
-        private String cluster = "";
-        private String brokerName = "";
-        private String stamp = "";
-        private @Nullable Boolean fenced;
-        private @Nullable Long since;
-        private @Nullable String address;
-        private @Nullable String credential;
-        private String reason = "";
-        private @Nullable Long expiresAt;
-
-        void readField(String what, String name, JsonParser value) throws IOException {
-            switch (name) {
-                case "topic" -> topic = text(value);
-                case "cluster" -> cluster = text(value);
-                case "brokerName" -> brokerName = text(value);
-                case "stamp" -> stamp = text(value);
-                case "fenced" -> fenced = readFenced(what, value);
-                case "since" -> since = Json.number(what, value);
-                case "address" -> address = Json.text(value);
-                case "credential" -> credential = Json.text(value);
-                case "reason" -> reason = text(value);
-                case "expiresAt" ->
-                    expiresAt = value.currentToken() == JsonToken.VALUE_NULL ? null : (Long) Json.number(what, value);
-                default -> value.skipChildren();
-            }
+    /** The JSON object of one decision. */
+    private record Entry(
+            @Field(omitEmpty = true) String topic,
+            @Field(omitEmpty = true) String cluster,
+            @Field(omitEmpty = true) String brokerName,
+            String stamp,
+            @Nullable Boolean fenced,
+            @Nullable Long since,
+            @Nullable String address,
+            @Field(omitEmpty = true) @Nullable String credential,
+            @Field(omitEmpty = true) String reason,
+            @Nullable Long expiresAt) {
+        static Entry of(Decision decision) {
+            return new Entry(
+                    decision.key().topic(),
+                    decision.key().cluster(),
+                    decision.key().brokerName(),
+                    decision.stamp().text(),
+                    decision.fenced(),
+                    decision.atMillis(),
+                    decision.by().address(),
+                    decision.by().credential(),
+                    decision.reason(),
+                    decision.expiresAtMillis());
         }
 
         Decision decision(String what) {
@@ -149,11 +110,6 @@ public record DecisionList(long nowMillis, List<Decision> decisions) {
                 throw Json.refused(what, problem);
             }
             return decision;
-        }
-
-        private static String text(JsonParser value) throws IOException {
-            String text = Json.text(value);
-            return text == null ? "" : text;
         }
 
         private static boolean readFenced(String what, JsonParser value) {

@@ -1,10 +1,9 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +20,7 @@ public record ExplainRoute(
         String topic,
         @Nullable String clientAddress,
         @Nullable String zone) implements Request {
-    public static final RequestSpec<ExplainRoute> SPEC =
-            new RequestSpec<>(31_020, "EXPLAIN_ROUTE", ExplainRoute::decode);
-
-    private static ExplainRoute decode(Command command) {
-        FieldReader fields = new FieldReader("EXPLAIN_ROUTE", command.ext());
-        return new ExplainRoute(
-                fields.text("topic"), fields.optionalText("clientAddress"), fields.optionalText("zone"));
-    }
+    public static final RequestSpec<ExplainRoute> SPEC = HeaderMapper.spec(31_020, "EXPLAIN_ROUTE", ExplainRoute.class);
 
     @Override
     public RequestSpec<ExplainRoute> spec() {
@@ -37,10 +29,6 @@ public record ExplainRoute(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("clientAddress", clientAddress)
-                .put("zone", zone)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,9 +1,8 @@
 package io.pharos.protocol.extension;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.json.Json;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -26,68 +25,41 @@ public record FellowNews(
     public static final int MAX_BROKERS = 5_000;
 
     private static final String WHAT = "peer name server state";
+    private static final JsonMapper JSON =
+            DecisionList.mapper(WHAT, "decisions").reading("brokers", json -> SeenBroker.read(WHAT, json));
 
     public FellowNews {
         decisions = List.copyOf(decisions);
         brokers = brokers == null ? null : List.copyOf(brokers);
     }
 
+    private record Body(
+            String node,
+            @Nullable Long now,
+            @Nullable List<Decision> decisions,
+            @Nullable List<SeenBroker> brokers) {}
+
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeStringField("node", node);
-            json.writeNumberField("now", nowMillis);
-            json.writeFieldName("decisions");
-            DecisionList.write(json, decisions);
-            if (brokers != null) {
-                json.writeFieldName("brokers");
-                SeenBroker.write(json, brokers);
-            }
-            json.writeEndObject();
-        });
+        return JSON.encode(new Body(node, nowMillis, decisions, brokers));
     }
 
     /** Decodes a body. One invalid entry rejects the whole body. */
     public static FellowNews decode(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            Fields fields = new Fields();
-            Json.object(WHAT, json, fields::readField);
-            return fields.news();
-        });
-    }
-
-    /** Collects the fields during parsing. */
-    private static final class Fields {
-        private String node = "";
-        private long now = -1;
-        private @Nullable List<Decision> decisions;
-        private @Nullable List<SeenBroker> brokers;
-
-        void readField(String name, JsonParser value) throws IOException {
-            switch (name) {
-                case "node" -> node = Objects.requireNonNullElse(Json.text(value), "");
-                case "now" -> now = Json.number(WHAT, value);
-                case "decisions" -> decisions = DecisionList.read(WHAT, value);
-                case "brokers" -> brokers = SeenBroker.read(WHAT, value);
-                default -> value.skipChildren();
-            }
+        Body read = JSON.decode(WHAT, body, Body.class);
+        long now = Objects.requireNonNullElse(read.now, -1L);
+        if (!Stamp.isNode(read.node)) {
+            throw Json.refused(WHAT, "[" + Quoted.bounded(read.node) + "] is no node");
         }
-
-        FellowNews news() {
-            if (!Stamp.isNode(node)) {
-                throw Json.refused(WHAT, "[" + Quoted.bounded(node) + "] is no node");
-            }
-            if (now < 0 || now > Stamp.MAX_MILLIS) {
-                throw Json.refused(WHAT, "now [" + now + "] must be from 0 to " + Stamp.MAX_MILLIS);
-            }
-            if (decisions == null) {
-                throw Json.refused(WHAT, "member decisions is missing");
-            }
-            if (brokers != null && brokers.size() > MAX_BROKERS) {
-                throw Json.refused(
-                        WHAT, brokers.size() + " brokers are named, at most " + MAX_BROKERS + " are allowed");
-            }
-            return new FellowNews(node, now, decisions, brokers);
+        if (now < 0 || now > Stamp.MAX_MILLIS) {
+            throw Json.refused(WHAT, "now [" + now + "] must be from 0 to " + Stamp.MAX_MILLIS);
         }
+        if (read.decisions == null) {
+            throw Json.refused(WHAT, "member decisions is missing");
+        }
+        if (read.brokers != null && read.brokers.size() > MAX_BROKERS) {
+            throw Json.refused(
+                    WHAT, read.brokers.size() + " brokers are named, at most " + MAX_BROKERS + " are allowed");
+        }
+        return new FellowNews(read.node, now, read.decisions, read.brokers);
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * FIND_WAITING_MESSAGES (31132): the delayed, timed and half messages of a topic that have an id or key and still wait.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record FindWaitingMessages(String topic, String key, boolean isId) implements Request {
     public static final RequestSpec<FindWaitingMessages> SPEC =
-            new RequestSpec<>(31_132, "FIND_WAITING_MESSAGES", FindWaitingMessages::decode);
-
-    private static FindWaitingMessages decode(Command command) {
-        FieldReader fields = new FieldReader("FIND_WAITING_MESSAGES", command.ext());
-        return new FindWaitingMessages(fields.text("topic"), fields.text("key"), fields.flag("isId"));
-    }
+            HeaderMapper.spec(31_132, "FIND_WAITING_MESSAGES", FindWaitingMessages.class);
 
     @Override
     public RequestSpec<FindWaitingMessages> spec() {
@@ -30,10 +24,6 @@ public record FindWaitingMessages(String topic, String key, boolean isId) implem
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("key", key)
-                .put("isId", isId)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

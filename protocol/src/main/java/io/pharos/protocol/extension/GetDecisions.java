@@ -1,9 +1,10 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nonce the response must repeat it, which prevents the replay of a signed response; null for none
  */
-public record GetDecisions(@Nullable String nonce) implements Request {
-    public static final RequestSpec<GetDecisions> SPEC =
-            new RequestSpec<>(31_004, "GET_DECISIONS", GetDecisions::decode);
+public record GetDecisions(@Field(NONCE) @Nullable String nonce) implements Request {
+    public static final RequestSpec<GetDecisions> SPEC = HeaderMapper.spec(31_004, "GET_DECISIONS", GetDecisions.class);
 
     private static final String NONCE = "nonce";
     private static final String REQUEST_CODE = "answers";
-
-    private static GetDecisions decode(Command command) {
-        return new GetDecisions(command.ext().get(NONCE));
-    }
 
     @Override
     public RequestSpec<GetDecisions> spec() {
@@ -33,7 +29,7 @@ public record GetDecisions(@Nullable String nonce) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put(NONCE, nonce).build();
+        return HeaderMapper.encode(this);
     }
 
     /**

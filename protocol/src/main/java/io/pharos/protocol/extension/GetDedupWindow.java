@@ -1,10 +1,9 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_DEDUP_WINDOW (31130): whether a topic deduplicates, for a producer that has no send response yet. An extension.
@@ -13,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetDedupWindow(String topic) implements Request {
     public static final RequestSpec<GetDedupWindow> SPEC =
-            new RequestSpec<>(31_130, "GET_DEDUP_WINDOW", GetDedupWindow::decode);
-
-    private static GetDedupWindow decode(Command command) {
-        return new GetDedupWindow(new FieldReader("GET_DEDUP_WINDOW", command.ext()).text("topic"));
-    }
+            HeaderMapper.spec(31_130, "GET_DEDUP_WINDOW", GetDedupWindow.class);
 
     @Override
     public RequestSpec<GetDedupWindow> spec() {
@@ -26,6 +21,6 @@ public record GetDedupWindow(String topic) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.of("topic", topic);
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_DIVERGENCE (31005): returns the status of a name server's peers, and the brokers that only one side sees. An
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetDivergence() implements Request {
     public static final RequestSpec<GetDivergence> SPEC =
-            new RequestSpec<>(31_005, "GET_DIVERGENCE", GetDivergence::decode);
-
-    private static GetDivergence decode(Command ignored) {
-        return new GetDivergence();
-    }
+            HeaderMapper.spec(31_005, "GET_DIVERGENCE", GetDivergence.class);
 
     @Override
     public RequestSpec<GetDivergence> spec() {

@@ -1,10 +1,9 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +21,7 @@ public record LiftFence(
         @Nullable String brokerName,
         @Nullable String topic,
         @Nullable String reason) implements Request {
-    public static final RequestSpec<LiftFence> SPEC = new RequestSpec<>(31_002, "LIFT_FENCE", LiftFence::decode);
-
-    private static LiftFence decode(Command command) {
-        FieldReader fields = new FieldReader("LIFT_FENCE", command.ext());
-        return new LiftFence(
-                fields.optionalText("cluster"),
-                fields.optionalText("brokerName"),
-                fields.optionalText("topic"),
-                fields.optionalText("reason"));
-    }
+    public static final RequestSpec<LiftFence> SPEC = HeaderMapper.spec(31_002, "LIFT_FENCE", LiftFence.class);
 
     @Override
     public RequestSpec<LiftFence> spec() {
@@ -40,11 +30,6 @@ public record LiftFence(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("cluster", cluster)
-                .put("brokerName", brokerName)
-                .put("topic", topic)
-                .put("reason", reason)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

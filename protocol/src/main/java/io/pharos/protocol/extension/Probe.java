@@ -1,8 +1,8 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * PROBE (31030): a name server checks that a broker is alive, over the connection on which the broker registered. An
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  * respond at once with code 3 and write a log line.
  */
 public record Probe() implements Request {
-    public static final RequestSpec<Probe> SPEC = new RequestSpec<>(31_030, "PROBE", Probe::decode);
-
-    private static Probe decode(Command ignored) {
-        return new Probe();
-    }
+    public static final RequestSpec<Probe> SPEC = HeaderMapper.spec(31_030, "PROBE", Probe.class);
 
     @Override
     public RequestSpec<Probe> spec() {

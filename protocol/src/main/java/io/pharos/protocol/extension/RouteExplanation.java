@@ -1,5 +1,7 @@
 package io.pharos.protocol.extension;
 
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param left groups that used to have the topic, as far as they are still known, latest first
  */
 public record RouteExplanation(
-        ExplainRoute question,
-        long nowMillis,
-        Outcome outcome,
+        @Field(inline = true) ExplainRoute question,
+        @Field("now") long nowMillis,
+        @Field(inline = true) Outcome outcome,
         String revision,
         @Nullable String orderConf,
         List<Broker> brokers,
@@ -31,6 +33,9 @@ public record RouteExplanation(
 
     /** The maximum number of listed members per group. */
     public static final int MAX_MEMBERS = 16;
+
+    private static final String WHAT = "route explanation";
+    private static final JsonMapper JSON = DecisionList.mapper(WHAT, "fences");
 
     public RouteExplanation {
         brokers = List.copyOf(brokers);
@@ -64,7 +69,7 @@ public record RouteExplanation(
             String brokerName,
             @Nullable String zone,
             @Nullable String leftOut,
-            Queues queues,
+            @Field(inline = true) Queues queues,
             @Nullable String actingMaster,
             List<Member> members,
             int membersLeftOut) {
@@ -86,11 +91,11 @@ public record RouteExplanation(
      *     queues
      */
     public record Queues(
-            int read,
-            int write,
-            int registered,
-            int answered,
-            List<String> stoppedBy,
+            @Field("readQueues") int read,
+            @Field("writeQueues") int write,
+            @Field("registeredPermission") int registered,
+            @Field("answeredPermission") int answered,
+            @Field("writesStoppedBy") List<String> stoppedBy,
             List<Decision> fences,
             boolean writable) {
         public Queues {
@@ -112,7 +117,7 @@ public record RouteExplanation(
      * @param peer the remote address of that connection; null if it is not open
      */
     public record Member(
-            long id,
+            @Field("brokerId") long id,
             String address,
             String state,
             @Nullable Long silentMillis,
@@ -131,11 +136,11 @@ public record RouteExplanation(
     public record Left(String cluster, String brokerName, String why, long agoMillis) {}
 
     public byte[] encode() {
-        return RouteExplanationCodec.encode(this);
+        return JSON.encode(this);
     }
 
     /** Decodes a body. Missing fields are empty, 0 or false. */
     public static RouteExplanation decode(ByteBuffer body) {
-        return RouteExplanationCodec.decode(body);
+        return JSON.decode(WHAT, body, RouteExplanation.class);
     }
 }

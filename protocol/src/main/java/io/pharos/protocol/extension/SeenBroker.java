@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.route.Names;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,16 +40,7 @@ public record SeenBroker(String cluster, String brokerName, long brokerId, Strin
     }
 
     static void write(JsonGenerator json, Collection<SeenBroker> brokers) throws IOException {
-        json.writeStartArray();
-        for (SeenBroker broker : brokers) {
-            json.writeStartObject();
-            json.writeStringField("cluster", broker.cluster);
-            json.writeStringField("brokerName", broker.brokerName);
-            json.writeNumberField("brokerId", broker.brokerId);
-            json.writeStringField("address", broker.address);
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        JsonMapper.LENIENT.write(brokers, json);
     }
 
     static List<SeenBroker> read(String what, JsonParser json) throws IOException {
@@ -58,9 +49,7 @@ public record SeenBroker(String cluster, String brokerName, long brokerId, Strin
         }
         List<SeenBroker> brokers = new ArrayList<>();
         while (json.nextToken() == JsonToken.START_OBJECT) {
-            Fields fields = new Fields();
-            Json.object(what, json, fields::readField);
-            brokers.add(fields.broker(what));
+            brokers.add(readOne(what, json));
         }
         if (json.currentToken() != JsonToken.END_ARRAY) {
             throw Json.refused(what, "each of the brokers must be an object");
@@ -68,43 +57,18 @@ public record SeenBroker(String cluster, String brokerName, long brokerId, Strin
         return brokers;
     }
 
+    static SeenBroker readOne(String what, JsonParser json) throws IOException {
+        SeenBroker broker = JsonMapper.STRICT.read(what, json, SeenBroker.class);
+        String problem = broker.problem();
+        if (problem != null) {
+            throw Json.refused(what, problem);
+        }
+        return broker;
+    }
+
     private @Nullable String problem() {
         String problem = Names.clusterNameProblem(cluster);
         problem = problem == null ? Names.brokerNameProblem(brokerName) : problem;
         return problem == null ? Names.addressProblem(address) : problem;
-    }
-
-    /** Collects the fields of one broker during parsing. */
-    private static final class Fields {
-        private String cluster = "";
-        private String brokerName = "";
-        private @Nullable Long brokerId;
-        private String address = "";
-
-        void readField(String name, JsonParser value) throws IOException {
-            switch (name) {
-                case "cluster" -> cluster = text(value);
-                case "brokerName" -> brokerName = text(value);
-                case "brokerId" -> brokerId = Json.number("brokerId", value);
-                case "address" -> address = text(value);
-                default -> value.skipChildren();
-            }
-        }
-
-        SeenBroker broker(String what) {
-            if (brokerId == null) {
-                throw Json.refused(what, "a broker lacks its brokerId");
-            }
-            SeenBroker broker = new SeenBroker(cluster, brokerName, brokerId, address);
-            String problem = broker.problem();
-            if (problem != null) {
-                throw Json.refused(what, problem);
-            }
-            return broker;
-        }
-
-        private static String text(JsonParser value) throws IOException {
-            return Objects.requireNonNullElse(Json.text(value), "");
-        }
     }
 }

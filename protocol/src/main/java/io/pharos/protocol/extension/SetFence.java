@@ -1,10 +1,10 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,19 +23,11 @@ public record SetFence(
         @Nullable String brokerName,
         @Nullable String topic,
         String reason,
-        @Nullable Long expiresAtMillis)
-        implements Request {
-    public static final RequestSpec<SetFence> SPEC = new RequestSpec<>(31_001, "SET_FENCE", SetFence::decode);
 
-    private static SetFence decode(Command command) {
-        FieldReader fields = new FieldReader("SET_FENCE", command.ext());
-        return new SetFence(
-                fields.optionalText("cluster"),
-                fields.optionalText("brokerName"),
-                fields.optionalText("topic"),
-                fields.text("reason"),
-                fields.optionalNumber("expiresAt", 0, Decision.MAX_MILLIS));
-    }
+        @Field(value = "expiresAt", min = 0, max = Decision.MAX_MILLIS) @Nullable
+        Long expiresAtMillis)
+        implements Request {
+    public static final RequestSpec<SetFence> SPEC = HeaderMapper.spec(31_001, "SET_FENCE", SetFence.class);
 
     @Override
     public RequestSpec<SetFence> spec() {
@@ -44,13 +36,7 @@ public record SetFence(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("cluster", cluster)
-                .put("brokerName", brokerName)
-                .put("topic", topic)
-                .put("reason", reason)
-                .put("expiresAt", expiresAtMillis)
-                .build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -59,16 +45,15 @@ public record SetFence(
      * @param affected the number of route entries that it currently affects: topics of the broker, or brokers that have
      *     the topic
      */
-    public record Answer(int affected) {
+    public record Answer(@Field(min = 0) int affected) {
         /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
         public static Answer from(ExtFields ext) {
-            return new Answer(
-                    (int) new FieldReader("SET_FENCE response", ext).number("affected", 0, Integer.MAX_VALUE));
+            return HeaderMapper.decode("SET_FENCE response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("affected", Integer.toString(affected));
+            return HeaderMapper.encode(this);
         }
     }
 }

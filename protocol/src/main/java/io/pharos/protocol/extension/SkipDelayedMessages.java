@@ -1,10 +1,10 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * SKIP_DELAYED_MESSAGES (31040): tells a read-only broker not to deliver the delayed messages before an offset, because
@@ -15,15 +15,10 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param level the delay level, from 1
  * @param offset in the level's queue; an offset that the broker has already passed changes nothing
  */
-public record SkipDelayedMessages(int level, long offset) implements Request {
+public record SkipDelayedMessages(
+        @Field(min = 1) int level, @Field(min = 0) long offset) implements Request {
     public static final RequestSpec<SkipDelayedMessages> SPEC =
-            new RequestSpec<>(31_040, "SKIP_DELAYED_MESSAGES", SkipDelayedMessages::decode);
-
-    private static SkipDelayedMessages decode(Command command) {
-        FieldReader fields = new FieldReader("SKIP_DELAYED_MESSAGES", command.ext());
-        return new SkipDelayedMessages(
-                (int) fields.number("level", 1, Integer.MAX_VALUE), fields.number("offset", 0, Long.MAX_VALUE));
-    }
+            HeaderMapper.spec(31_040, "SKIP_DELAYED_MESSAGES", SkipDelayedMessages.class);
 
     @Override
     public RequestSpec<SkipDelayedMessages> spec() {
@@ -32,6 +27,6 @@ public record SkipDelayedMessages(int level, long offset) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("level", level).put("offset", offset).build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,12 +1,11 @@
 package io.pharos.protocol.extension;
 
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.json.Json;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -17,10 +16,14 @@ import java.util.stream.Stream;
  * @param group empty unless it concerns a consumer group
  * @param detail for people. It may contain text of clients
  */
-public record TraceEvent(String messageId, Kind kind, long millis, String group, String detail) {
+public record TraceEvent(
+        String messageId, Kind kind, @Field("timestamp") long millis, String group, String detail) {
     public static final long NOW = -1;
 
-    private static final String WHAT = "trace events";
+    private static final JsonMapper JSON = JsonMapper.STRICT.with(
+            Kind.class,
+            json -> Kind.parse(String.valueOf(Json.text(json))),
+            (kind, json) -> json.writeString(kind.text()));
 
     /** What happened. A reader treats a name that it does not know as {@link #UNKNOWN}. */
     public enum Kind {
@@ -64,19 +67,7 @@ public record TraceEvent(String messageId, Kind kind, long millis, String group,
 
     /** Encodes a JSON array. */
     public static byte[] encode(List<TraceEvent> events) {
-        return Json.write(json -> {
-            json.writeStartArray();
-            for (TraceEvent event : events) {
-                json.writeStartObject();
-                json.writeStringField("messageId", event.messageId);
-                json.writeStringField("kind", event.kind.text());
-                json.writeNumberField("timestamp", event.millis);
-                json.writeStringField("group", event.group);
-                json.writeStringField("detail", event.detail);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-        });
+        return JSON.encode(events);
     }
 
     /**
@@ -85,22 +76,6 @@ public record TraceEvent(String messageId, Kind kind, long millis, String group,
      * @throws io.pharos.protocol.frame.RequestFailed if it is malformed
      */
     public static List<TraceEvent> decode(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            List<TraceEvent> events = new ArrayList<>();
-            Json.list(WHAT, json, element -> {
-                Map<String, String> members = new HashMap<>();
-                Json.object(WHAT, element, (name, value) -> {
-                    members.put(name, value.getValueAsString(""));
-                    value.skipChildren();
-                });
-                events.add(new TraceEvent(
-                        members.getOrDefault("messageId", ""),
-                        Kind.parse(members.getOrDefault("kind", "")),
-                        Json.parse(WHAT, members.getOrDefault("timestamp", "")),
-                        members.getOrDefault("group", ""),
-                        members.getOrDefault("detail", "")));
-            });
-            return events;
-        });
+        return JSON.decodeList("trace events", body, TraceEvent.class);
     }
 }

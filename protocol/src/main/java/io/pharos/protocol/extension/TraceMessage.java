@@ -1,10 +1,9 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * TRACE_MESSAGE (31131): what a broker knows about the messages with an id or key. An extension.
@@ -14,13 +13,7 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param isId whether {@code key} is a unique key or an offset id; otherwise it is one of the message's keys
  */
 public record TraceMessage(String topic, String key, boolean isId) implements Request {
-    public static final RequestSpec<TraceMessage> SPEC =
-            new RequestSpec<>(31_131, "TRACE_MESSAGE", TraceMessage::decode);
-
-    private static TraceMessage decode(Command command) {
-        FieldReader fields = new FieldReader("TRACE_MESSAGE", command.ext());
-        return new TraceMessage(fields.text("topic"), fields.text("key"), fields.flag("isId"));
-    }
+    public static final RequestSpec<TraceMessage> SPEC = HeaderMapper.spec(31_131, "TRACE_MESSAGE", TraceMessage.class);
 
     @Override
     public RequestSpec<TraceMessage> spec() {
@@ -29,10 +22,6 @@ public record TraceMessage(String topic, String key, boolean isId) implements Re
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("key", key)
-                .put("isId", isId)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

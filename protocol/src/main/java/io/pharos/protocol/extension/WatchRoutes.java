@@ -1,10 +1,10 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.route.WatchList;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record WatchRoutes(
         boolean acceptStandardJsonOnly,
-        boolean zoneMode,
-        @Nullable String zoneName,
-        ByteBuffer body) implements Request {
-    public static final RequestSpec<WatchRoutes> SPEC = new RequestSpec<>(31_010, "WATCH_ROUTES", WatchRoutes::decode);
+        @Field("__ZONE_MODE") boolean zoneMode,
+        @Field("__ZONE_NAME") @Nullable String zoneName,
+        ByteBuffer body)
+        implements Request {
+    public static final RequestSpec<WatchRoutes> SPEC = HeaderMapper.spec(31_010, "WATCH_ROUTES", WatchRoutes.class);
 
     /**
      * An ext field of the response: the name server's controller has no leader, so its routes may name a deposed
@@ -38,15 +39,6 @@ public record WatchRoutes(
         return new WatchRoutes(true, false, null, ByteBuffer.wrap(topics.encode()));
     }
 
-    private static WatchRoutes decode(Command command) {
-        FieldReader fields = new FieldReader("WATCH_ROUTES", command.ext());
-        return new WatchRoutes(
-                fields.flag("acceptStandardJsonOnly"),
-                fields.flag("__ZONE_MODE"),
-                fields.optionalText("__ZONE_NAME"),
-                command.body());
-    }
-
     @Override
     public RequestSpec<WatchRoutes> spec() {
         return SPEC;
@@ -54,10 +46,6 @@ public record WatchRoutes(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("acceptStandardJsonOnly", acceptStandardJsonOnly)
-                .put("__ZONE_MODE", zoneMode)
-                .put("__ZONE_NAME", zoneName)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

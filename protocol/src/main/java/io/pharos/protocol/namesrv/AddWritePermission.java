@@ -1,10 +1,10 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * ADD_WRITE_PERM_OF_BROKER (327): gives all topics of a broker the write permission.
@@ -15,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record AddWritePermission(String brokerName) implements Request {
     public static final RequestSpec<AddWritePermission> SPEC =
-            new RequestSpec<>(327, "ADD_WRITE_PERM_OF_BROKER", AddWritePermission::decode);
-
-    private static AddWritePermission decode(Command command) {
-        FieldReader fields = new FieldReader("ADD_WRITE_PERM_OF_BROKER", command.ext());
-        return new AddWritePermission(fields.text("brokerName"));
-    }
+            HeaderMapper.spec(327, "ADD_WRITE_PERM_OF_BROKER", AddWritePermission.class);
 
     @Override
     public RequestSpec<AddWritePermission> spec() {
@@ -29,7 +24,7 @@ public record AddWritePermission(String brokerName) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("brokerName", brokerName).build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -37,16 +32,15 @@ public record AddWritePermission(String brokerName) implements Request {
      *
      * @param addTopicCount number of topics of the broker
      */
-    public record Answer(int addTopicCount) {
+    public record Answer(@Field(min = 0) int addTopicCount) {
         /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
         public static Answer from(ExtFields ext) {
-            return new Answer((int) new FieldReader("ADD_WRITE_PERM_OF_BROKER response", ext)
-                    .number("addTopicCount", 0, Integer.MAX_VALUE));
+            return HeaderMapper.decode("ADD_WRITE_PERM_OF_BROKER response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("addTopicCount", Integer.toString(addTopicCount));
+            return HeaderMapper.encode(this);
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * DELETE_KV_CONFIG (102): removes a value of the key-value configuration.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record DeleteKvConfig(String namespace, String key) implements Request {
     public static final RequestSpec<DeleteKvConfig> SPEC =
-            new RequestSpec<>(102, "DELETE_KV_CONFIG", DeleteKvConfig::decode);
-
-    private static DeleteKvConfig decode(Command command) {
-        FieldReader fields = new FieldReader("DELETE_KV_CONFIG", command.ext());
-        return new DeleteKvConfig(fields.text("namespace"), fields.text("key"));
-    }
+            HeaderMapper.spec(102, "DELETE_KV_CONFIG", DeleteKvConfig.class);
 
     @Override
     public RequestSpec<DeleteKvConfig> spec() {
@@ -30,6 +24,6 @@ public record DeleteKvConfig(String namespace, String key) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("namespace", namespace).put("key", key).build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeleteTopic(String topic, @Nullable String clusterName) implements Request {
     public static final RequestSpec<DeleteTopic> SPEC =
-            new RequestSpec<>(216, "DELETE_TOPIC_IN_NAMESRV", DeleteTopic::decode);
-
-    private static DeleteTopic decode(Command command) {
-        FieldReader fields = new FieldReader("DELETE_TOPIC_IN_NAMESRV", command.ext());
-        return new DeleteTopic(fields.text("topic"), fields.optionalText("clusterName"));
-    }
+            HeaderMapper.spec(216, "DELETE_TOPIC_IN_NAMESRV", DeleteTopic.class);
 
     @Override
     public RequestSpec<DeleteTopic> spec() {
@@ -31,9 +25,6 @@ public record DeleteTopic(String topic, @Nullable String clusterName) implements
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("topic", topic)
-                .put("clusterName", clusterName)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

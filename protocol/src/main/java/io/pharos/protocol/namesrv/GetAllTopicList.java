@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_ALL_TOPIC_LIST_FROM_NAMESERVER (206): returns the names of all topics.
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetAllTopicList() implements Request {
     public static final RequestSpec<GetAllTopicList> SPEC =
-            new RequestSpec<>(206, "GET_ALL_TOPIC_LIST_FROM_NAMESERVER", GetAllTopicList::decode);
-
-    private static GetAllTopicList decode(Command ignored) {
-        return new GetAllTopicList();
-    }
+            HeaderMapper.spec(206, "GET_ALL_TOPIC_LIST_FROM_NAMESERVER", GetAllTopicList.class);
 
     @Override
     public RequestSpec<GetAllTopicList> spec() {

@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_BROKER_CLUSTER_INFO (106): returns all clusters and brokers.
@@ -11,11 +11,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetBrokerClusterInfo() implements Request {
     public static final RequestSpec<GetBrokerClusterInfo> SPEC =
-            new RequestSpec<>(106, "GET_BROKER_CLUSTER_INFO", GetBrokerClusterInfo::decode);
-
-    private static GetBrokerClusterInfo decode(Command ignored) {
-        return new GetBrokerClusterInfo();
-    }
+            HeaderMapper.spec(106, "GET_BROKER_CLUSTER_INFO", GetBrokerClusterInfo.class);
 
     @Override
     public RequestSpec<GetBrokerClusterInfo> spec() {

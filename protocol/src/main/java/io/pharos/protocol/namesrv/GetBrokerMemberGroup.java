@@ -1,10 +1,9 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_BROKER_MEMBER_GROUP (901): returns the members of a broker group.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetBrokerMemberGroup(String clusterName, String brokerName) implements Request {
     public static final RequestSpec<GetBrokerMemberGroup> SPEC =
-            new RequestSpec<>(901, "GET_BROKER_MEMBER_GROUP", GetBrokerMemberGroup::decode);
-
-    private static GetBrokerMemberGroup decode(Command command) {
-        FieldReader fields = new FieldReader("GET_BROKER_MEMBER_GROUP", command.ext());
-        return new GetBrokerMemberGroup(fields.text("clusterName"), fields.text("brokerName"));
-    }
+            HeaderMapper.spec(901, "GET_BROKER_MEMBER_GROUP", GetBrokerMemberGroup.class);
 
     @Override
     public RequestSpec<GetBrokerMemberGroup> spec() {
@@ -30,9 +24,6 @@ public record GetBrokerMemberGroup(String clusterName, String brokerName) implem
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("clusterName", clusterName)
-                .put("brokerName", brokerName)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_HAS_UNIT_SUB_TOPIC_LIST (312): returns the topics with a unit subscription.
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetHasUnitSubTopicList() implements Request {
     public static final RequestSpec<GetHasUnitSubTopicList> SPEC =
-            new RequestSpec<>(312, "GET_HAS_UNIT_SUB_TOPIC_LIST", GetHasUnitSubTopicList::decode);
-
-    private static GetHasUnitSubTopicList decode(Command ignored) {
-        return new GetHasUnitSubTopicList();
-    }
+            HeaderMapper.spec(312, "GET_HAS_UNIT_SUB_TOPIC_LIST", GetHasUnitSubTopicList.class);
 
     @Override
     public RequestSpec<GetHasUnitSubTopicList> spec() {

@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST (313): returns the topics outside units that have a unit subscription.
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetHasUnitSubUnunitTopicList() implements Request {
     public static final RequestSpec<GetHasUnitSubUnunitTopicList> SPEC =
-            new RequestSpec<>(313, "GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST", GetHasUnitSubUnunitTopicList::decode);
-
-    private static GetHasUnitSubUnunitTopicList decode(Command ignored) {
-        return new GetHasUnitSubUnunitTopicList();
-    }
+            HeaderMapper.spec(313, "GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST", GetHasUnitSubUnunitTopicList.class);
 
     @Override
     public RequestSpec<GetHasUnitSubUnunitTopicList> spec() {

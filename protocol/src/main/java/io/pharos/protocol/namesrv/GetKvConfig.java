@@ -1,10 +1,10 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_KV_CONFIG (101): reads a value of the key-value configuration.
@@ -16,12 +16,7 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param key not blank
  */
 public record GetKvConfig(String namespace, String key) implements Request {
-    public static final RequestSpec<GetKvConfig> SPEC = new RequestSpec<>(101, "GET_KV_CONFIG", GetKvConfig::decode);
-
-    private static GetKvConfig decode(Command command) {
-        FieldReader fields = new FieldReader("GET_KV_CONFIG", command.ext());
-        return new GetKvConfig(fields.text("namespace"), fields.text("key"));
-    }
+    public static final RequestSpec<GetKvConfig> SPEC = HeaderMapper.spec(101, "GET_KV_CONFIG", GetKvConfig.class);
 
     @Override
     public RequestSpec<GetKvConfig> spec() {
@@ -30,7 +25,7 @@ public record GetKvConfig(String namespace, String key) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("namespace", namespace).put("key", key).build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -38,15 +33,15 @@ public record GetKvConfig(String namespace, String key) implements Request {
      *
      * @param value may be empty
      */
-    public record Answer(String value) {
+    public record Answer(@Field(mayBeBlank = true) String value) {
         /** Decodes the response header. Throws if the value is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("GET_KV_CONFIG response", ext).presentText("value"));
+            return HeaderMapper.decode("GET_KV_CONFIG response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("value", value);
+            return HeaderMapper.encode(this);
         }
     }
 }

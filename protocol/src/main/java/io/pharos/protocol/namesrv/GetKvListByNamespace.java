@@ -1,10 +1,9 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_KVLIST_BY_NAMESPACE (219): returns all pairs of a namespace.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetKvListByNamespace(String namespace) implements Request {
     public static final RequestSpec<GetKvListByNamespace> SPEC =
-            new RequestSpec<>(219, "GET_KVLIST_BY_NAMESPACE", GetKvListByNamespace::decode);
-
-    private static GetKvListByNamespace decode(Command command) {
-        FieldReader fields = new FieldReader("GET_KVLIST_BY_NAMESPACE", command.ext());
-        return new GetKvListByNamespace(fields.text("namespace"));
-    }
+            HeaderMapper.spec(219, "GET_KVLIST_BY_NAMESPACE", GetKvListByNamespace.class);
 
     @Override
     public RequestSpec<GetKvListByNamespace> spec() {
@@ -30,6 +24,6 @@ public record GetKvListByNamespace(String namespace) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("namespace", namespace).build();
+        return HeaderMapper.encode(this);
     }
 }

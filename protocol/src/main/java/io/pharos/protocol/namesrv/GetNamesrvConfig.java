@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_NAMESRV_CONFIG (319): returns the effective configuration.
@@ -11,11 +11,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetNamesrvConfig() implements Request {
     public static final RequestSpec<GetNamesrvConfig> SPEC =
-            new RequestSpec<>(319, "GET_NAMESRV_CONFIG", GetNamesrvConfig::decode);
-
-    private static GetNamesrvConfig decode(Command ignored) {
-        return new GetNamesrvConfig();
-    }
+            HeaderMapper.spec(319, "GET_NAMESRV_CONFIG", GetNamesrvConfig.class);
 
     @Override
     public RequestSpec<GetNamesrvConfig> spec() {

@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_SYSTEM_TOPIC_LIST_FROM_NS (304): returns the names of clusters and brokers, which are topics too.
@@ -11,11 +11,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetSystemTopicList() implements Request {
     public static final RequestSpec<GetSystemTopicList> SPEC =
-            new RequestSpec<>(304, "GET_SYSTEM_TOPIC_LIST_FROM_NS", GetSystemTopicList::decode);
-
-    private static GetSystemTopicList decode(Command ignored) {
-        return new GetSystemTopicList();
-    }
+            HeaderMapper.spec(304, "GET_SYSTEM_TOPIC_LIST_FROM_NS", GetSystemTopicList.class);
 
     @Override
     public RequestSpec<GetSystemTopicList> spec() {

@@ -1,10 +1,9 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_TOPICS_BY_CLUSTER (224): returns the topics of a cluster.
@@ -16,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetTopicsByCluster(String cluster) implements Request {
     public static final RequestSpec<GetTopicsByCluster> SPEC =
-            new RequestSpec<>(224, "GET_TOPICS_BY_CLUSTER", GetTopicsByCluster::decode);
-
-    private static GetTopicsByCluster decode(Command command) {
-        FieldReader fields = new FieldReader("GET_TOPICS_BY_CLUSTER", command.ext());
-        return new GetTopicsByCluster(fields.text("cluster"));
-    }
+            HeaderMapper.spec(224, "GET_TOPICS_BY_CLUSTER", GetTopicsByCluster.class);
 
     @Override
     public RequestSpec<GetTopicsByCluster> spec() {
@@ -30,6 +24,6 @@ public record GetTopicsByCluster(String cluster) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("cluster", cluster).build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * GET_UNIT_TOPIC_LIST (311): returns the topics of units.
@@ -12,11 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record GetUnitTopicList() implements Request {
     public static final RequestSpec<GetUnitTopicList> SPEC =
-            new RequestSpec<>(311, "GET_UNIT_TOPIC_LIST", GetUnitTopicList::decode);
-
-    private static GetUnitTopicList decode(Command ignored) {
-        return new GetUnitTopicList();
-    }
+            HeaderMapper.spec(311, "GET_UNIT_TOPIC_LIST", GetUnitTopicList.class);
 
     @Override
     public RequestSpec<GetUnitTopicList> spec() {

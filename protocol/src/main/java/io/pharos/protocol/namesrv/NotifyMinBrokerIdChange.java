@@ -1,10 +1,9 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +25,7 @@ public record NotifyMinBrokerIdChange(
         @Nullable String haBrokerAddr)
         implements Request {
     public static final RequestSpec<NotifyMinBrokerIdChange> SPEC =
-            new RequestSpec<>(905, "NOTIFY_MIN_BROKER_ID_CHANGE", NotifyMinBrokerIdChange::decode);
-
-    private static NotifyMinBrokerIdChange decode(Command command) {
-        FieldReader fields = new FieldReader("NOTIFY_MIN_BROKER_ID_CHANGE", command.ext());
-        return new NotifyMinBrokerIdChange(
-                fields.optionalNumber("minBrokerId", Long.MIN_VALUE, Long.MAX_VALUE),
-                fields.optionalText("brokerName"),
-                fields.optionalText("minBrokerAddr"),
-                fields.optionalText("offlineBrokerAddr"),
-                fields.optionalText("haBrokerAddr"));
-    }
+            HeaderMapper.spec(905, "NOTIFY_MIN_BROKER_ID_CHANGE", NotifyMinBrokerIdChange.class);
 
     @Override
     public RequestSpec<NotifyMinBrokerIdChange> spec() {
@@ -45,12 +34,6 @@ public record NotifyMinBrokerIdChange(
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("minBrokerId", minBrokerId)
-                .put("brokerName", brokerName)
-                .put("minBrokerAddr", minBrokerAddr)
-                .put("offlineBrokerAddr", offlineBrokerAddr)
-                .put("haBrokerAddr", haBrokerAddr)
-                .build();
+        return HeaderMapper.encode(this);
     }
 }

@@ -1,10 +1,9 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 
 /**
@@ -17,12 +16,7 @@ import java.nio.ByteBuffer;
  */
 public record RegisterTopic(String topic, ByteBuffer body) implements Request {
     public static final RequestSpec<RegisterTopic> SPEC =
-            new RequestSpec<>(217, "REGISTER_TOPIC_IN_NAMESRV", RegisterTopic::decode);
-
-    private static RegisterTopic decode(Command command) {
-        FieldReader fields = new FieldReader("REGISTER_TOPIC_IN_NAMESRV", command.ext());
-        return new RegisterTopic(fields.text("topic"), command.body());
-    }
+            HeaderMapper.spec(217, "REGISTER_TOPIC_IN_NAMESRV", RegisterTopic.class);
 
     @Override
     public RequestSpec<RegisterTopic> spec() {
@@ -31,6 +25,6 @@ public record RegisterTopic(String topic, ByteBuffer body) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("topic", topic).build();
+        return HeaderMapper.encode(this);
     }
 }

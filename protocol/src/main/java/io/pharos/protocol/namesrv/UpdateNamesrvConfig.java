@@ -1,8 +1,8 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 
 /**
@@ -14,11 +14,7 @@ import java.nio.ByteBuffer;
  */
 public record UpdateNamesrvConfig(ByteBuffer body) implements Request {
     public static final RequestSpec<UpdateNamesrvConfig> SPEC =
-            new RequestSpec<>(318, "UPDATE_NAMESRV_CONFIG", UpdateNamesrvConfig::decode);
-
-    private static UpdateNamesrvConfig decode(Command command) {
-        return new UpdateNamesrvConfig(command.body());
-    }
+            HeaderMapper.spec(318, "UPDATE_NAMESRV_CONFIG", UpdateNamesrvConfig.class);
 
     @Override
     public RequestSpec<UpdateNamesrvConfig> spec() {

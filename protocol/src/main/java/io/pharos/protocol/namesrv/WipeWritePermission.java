@@ -1,10 +1,10 @@
 package io.pharos.protocol.namesrv;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 
 /**
  * WIPE_WRITE_PERM_OF_BROKER (205): removes the write permission from all topics of a broker.
@@ -15,12 +15,7 @@ import io.pharos.protocol.frame.RequestSpec;
  */
 public record WipeWritePermission(String brokerName) implements Request {
     public static final RequestSpec<WipeWritePermission> SPEC =
-            new RequestSpec<>(205, "WIPE_WRITE_PERM_OF_BROKER", WipeWritePermission::decode);
-
-    private static WipeWritePermission decode(Command command) {
-        FieldReader fields = new FieldReader("WIPE_WRITE_PERM_OF_BROKER", command.ext());
-        return new WipeWritePermission(fields.text("brokerName"));
-    }
+            HeaderMapper.spec(205, "WIPE_WRITE_PERM_OF_BROKER", WipeWritePermission.class);
 
     @Override
     public RequestSpec<WipeWritePermission> spec() {
@@ -29,7 +24,7 @@ public record WipeWritePermission(String brokerName) implements Request {
 
     @Override
     public ExtFields toExt() {
-        return ExtFields.builder().put("brokerName", brokerName).build();
+        return HeaderMapper.encode(this);
     }
 
     /**
@@ -37,16 +32,15 @@ public record WipeWritePermission(String brokerName) implements Request {
      *
      * @param wipeTopicCount number of topics of the broker
      */
-    public record Answer(int wipeTopicCount) {
+    public record Answer(@Field(min = 0) int wipeTopicCount) {
         /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
         public static Answer from(ExtFields ext) {
-            return new Answer((int) new FieldReader("WIPE_WRITE_PERM_OF_BROKER response", ext)
-                    .number("wipeTopicCount", 0, Integer.MAX_VALUE));
+            return HeaderMapper.decode("WIPE_WRITE_PERM_OF_BROKER response", ext, Answer.class);
         }
 
         /** Encodes the header fields. */
         public ExtFields toExt() {
-            return ExtFields.of("wipeTopicCount", Integer.toString(wipeTopicCount));
+            return HeaderMapper.encode(this);
         }
     }
 }

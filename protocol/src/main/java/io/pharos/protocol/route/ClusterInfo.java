@@ -1,6 +1,7 @@
 package io.pharos.protocol.route;
 
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
@@ -15,8 +16,9 @@ import java.util.TreeSet;
  * @param brokers group by broker name
  * @param clusters broker names by cluster
  */
-public record ClusterInfo(SortedMap<String, BrokerData> brokers, SortedMap<String, SortedSet<String>> clusters) {
-    private static final String WHAT = "cluster info";
+public record ClusterInfo(
+        @Field("brokerAddrTable") SortedMap<String, BrokerData> brokers,
+        @Field("clusterAddrTable") SortedMap<String, SortedSet<String>> clusters) {
 
     public ClusterInfo {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>((Map<String, BrokerData>) brokers));
@@ -25,47 +27,18 @@ public record ClusterInfo(SortedMap<String, BrokerData> brokers, SortedMap<Strin
         clusters = Collections.unmodifiableSortedMap(copy);
     }
 
+    /** Reads both dialects, and writes this one. */
+    private static JsonMapper mapper(JsonDialect dialect) {
+        return JsonMapper.LENIENT.with(
+                BrokerData.class, BrokerDataCodec::read, (data, json) -> BrokerDataCodec.write(json, data, dialect));
+    }
+
     public byte[] encode(JsonDialect dialect) {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeObjectFieldStart("brokerAddrTable");
-            for (Map.Entry<String, BrokerData> broker : brokers.entrySet()) {
-                json.writeFieldName(broker.getKey());
-                BrokerDataCodec.write(json, broker.getValue(), dialect);
-            }
-            json.writeEndObject();
-            json.writeObjectFieldStart("clusterAddrTable");
-            for (Map.Entry<String, SortedSet<String>> cluster : clusters.entrySet()) {
-                json.writeArrayFieldStart(cluster.getKey());
-                for (String name : cluster.getValue()) {
-                    json.writeString(name);
-                }
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-            json.writeEndObject();
-        });
+        return mapper(dialect).encode(this);
     }
 
     /** Reads a body of either dialect. */
     public static ClusterInfo decode(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            SortedMap<String, BrokerData> brokers = new TreeMap<>();
-            SortedMap<String, SortedSet<String>> clusters = new TreeMap<>();
-            Json.object(WHAT, json, (name, value) -> {
-                switch (name) {
-                    case "brokerAddrTable" ->
-                        Json.object(WHAT, value, (broker, data) -> brokers.put(broker, BrokerDataCodec.read(data)));
-                    case "clusterAddrTable" ->
-                        Json.object(WHAT, value, (cluster, list) -> {
-                            SortedSet<String> names = new TreeSet<>();
-                            Json.list(WHAT, list, element -> names.add(String.valueOf(Json.text(element))));
-                            clusters.put(cluster, names);
-                        });
-                    default -> value.skipChildren();
-                }
-            });
-            return new ClusterInfo(brokers, clusters);
-        });
+        return mapper(JsonDialect.UNQUOTED_KEYS).decode("cluster info", body, ClusterInfo.class);
     }
 }

@@ -1,6 +1,6 @@
 package io.pharos.protocol.route;
 
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
@@ -13,35 +13,16 @@ import java.util.TreeMap;
  * @param table values by key
  */
 public record KvTable(SortedMap<String, String> table) {
-    private static final String WHAT = "key-value table";
 
     public KvTable {
         table = Collections.unmodifiableSortedMap(new TreeMap<>((Map<String, String>) table));
     }
 
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeObjectFieldStart("table");
-            for (Map.Entry<String, String> entry : table.entrySet()) {
-                json.writeStringField(entry.getKey(), entry.getValue());
-            }
-            json.writeEndObject();
-            json.writeEndObject();
-        });
+        return JsonMapper.SORTED.encode(this);
     }
 
     public static KvTable decode(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            SortedMap<String, String> table = new TreeMap<>();
-            Json.object(WHAT, json, (name, value) -> {
-                if (name.equals("table")) {
-                    Json.object(WHAT, value, (key, text) -> table.put(key, String.valueOf(Json.text(text))));
-                } else {
-                    value.skipChildren();
-                }
-            });
-            return new KvTable(table);
-        });
+        return JsonMapper.SORTED.decode("key-value table", body, KvTable.class);
     }
 }

@@ -1,8 +1,8 @@
 package io.pharos.protocol.internal.access;
 
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.replication.RelayRequest;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic whose route the operator deletes, which needs Delete on it; null for Update on the cluster
  * @param signed the operator's request and address
  */
-public record AuthorizeChange(@Nullable String topic, RelayRequest signed) implements Request {
+public record AuthorizeChange(@Nullable String topic, RelayRequest signed) implements DeclaredRequest {
     /** A field of a response that denies the operator. Code 16 without it denies the name server itself. */
     public static final String DENIED = "denied";
 
@@ -22,11 +22,6 @@ public record AuthorizeChange(@Nullable String topic, RelayRequest signed) imple
             31_105,
             "AUTHORIZE_CHANGE",
             command -> new AuthorizeChange(command.ext().get("topic"), RelayRequest.SPEC.decode(command)));
-
-    @Override
-    public RequestSpec<AuthorizeChange> spec() {
-        return SPEC;
-    }
 
     @Override
     public ExtFields toExt() {

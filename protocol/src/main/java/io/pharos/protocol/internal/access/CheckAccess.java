@@ -3,8 +3,9 @@ package io.pharos.protocol.internal.access;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,21 +17,17 @@ public record CheckAccess(
         String user,
         AclAction action,
         AclResource resource,
-        @Nullable String sourceIp) implements Request {
+        @Nullable String sourceIp) implements DeclaredRequest {
     public static final RequestSpec<CheckAccess> SPEC = new RequestSpec<>(31_103, "CHECK_ACCESS", CheckAccess::decode);
 
     /** {@code reason} names the deciding entry. */
     public record Answer(boolean allowed, String reason) {
         public static Answer from(ExtFields ext) {
-            FieldReader fields = new FieldReader("CHECK_ACCESS", ext);
-            return new Answer(fields.flag("allowed"), fields.text("reason"));
+            return HeaderMapper.decode("CHECK_ACCESS", ext, Answer.class);
         }
 
         public ExtFields toExt() {
-            return ExtFields.builder()
-                    .put("allowed", Boolean.toString(allowed))
-                    .put("reason", reason)
-                    .build();
+            return HeaderMapper.encode(this);
         }
     }
 
@@ -45,11 +42,6 @@ public record CheckAccess(
         } catch (IllegalArgumentException invalid) {
             throw Bodies.invalid(String.valueOf(invalid.getMessage()));
         }
-    }
-
-    @Override
-    public RequestSpec<CheckAccess> spec() {
-        return SPEC;
     }
 
     @Override

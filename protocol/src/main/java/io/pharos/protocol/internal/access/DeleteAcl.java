@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.access;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param resource null deletes all entries of the user, in both policies
  */
 public record DeleteAcl(
-        String user, AclEntry.Policy policy, @Nullable AclResource resource) implements Request {
+        String user, AclEntry.Policy policy, @Nullable AclResource resource) implements DeclaredRequest {
     public static final RequestSpec<DeleteAcl> SPEC = new RequestSpec<>(3008, "AUTH_DELETE_ACL", DeleteAcl::decode);
 
     private static DeleteAcl decode(Command command) {
@@ -27,11 +27,6 @@ public record DeleteAcl(
         } catch (IllegalArgumentException invalid) {
             throw Bodies.invalid(String.valueOf(invalid.getMessage()));
         }
-    }
-
-    @Override
-    public RequestSpec<DeleteAcl> spec() {
-        return SPEC;
     }
 
     @Override

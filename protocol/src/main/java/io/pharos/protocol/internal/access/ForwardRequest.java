@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.access;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.replication.RelayRequest;
 import java.nio.ByteBuffer;
 
@@ -10,14 +10,9 @@ import java.nio.ByteBuffer;
  * The body is that of a {@link RelayRequest}, whose replica id has no meaning here. The response is that of the inner
  * request.
  */
-public record ForwardRequest(RelayRequest envelope) implements Request {
+public record ForwardRequest(RelayRequest envelope) implements DeclaredRequest {
     public static final RequestSpec<ForwardRequest> SPEC = new RequestSpec<>(
             31_110, "FORWARD_REQUEST", command -> new ForwardRequest(RelayRequest.SPEC.decode(command)));
-
-    @Override
-    public RequestSpec<ForwardRequest> spec() {
-        return SPEC;
-    }
 
     @Override
     public ByteBuffer body() {

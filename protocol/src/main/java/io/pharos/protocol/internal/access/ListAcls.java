@@ -1,29 +1,13 @@
 package io.pharos.protocol.internal.access;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import java.util.Objects;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /** AUTH_LIST_ACL (3010): the entries whose subject and resource contain the filters, as an array of {@link Acl}. */
-public record ListAcls(String subjectFilter, String resourceFilter) implements Request {
-    public static final RequestSpec<ListAcls> SPEC = new RequestSpec<>(
-            3010,
-            "AUTH_LIST_ACL",
-            command -> new ListAcls(
-                    Objects.requireNonNullElse(command.ext().get("subjectFilter"), ""),
-                    Objects.requireNonNullElse(command.ext().get("resourceFilter"), "")));
-
-    @Override
-    public RequestSpec<ListAcls> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("subjectFilter", subjectFilter)
-                .put("resourceFilter", resourceFilter)
-                .build();
-    }
+public record ListAcls(
+        @Field(orElse = "") String subjectFilter,
+        @Field(orElse = "") String resourceFilter) implements HeaderRequest {
+    public static final RequestSpec<ListAcls> SPEC = HeaderMapper.spec(3010, "AUTH_LIST_ACL", ListAcls.class);
 }

@@ -1,17 +1,17 @@
 package io.pharos.protocol.internal.access;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /** LIST_DENIALS (31104): what one replica has denied since its start, or would have denied in report-only mode. */
-public record ListDenials() implements Request {
-    public static final RequestSpec<ListDenials> SPEC =
-            new RequestSpec<>(31_104, "LIST_DENIALS", command -> new ListDenials());
+public record ListDenials() implements HeaderRequest {
+    public static final RequestSpec<ListDenials> SPEC = HeaderMapper.spec(31_104, "LIST_DENIALS", ListDenials.class);
 
     /**
      * Requests that were denied alike.
@@ -29,45 +29,18 @@ public record ListDenials() implements Request {
             String reason,
             boolean served,
             long count,
-            long lastMillis) {}
+            @Field("lastTimestamp") long lastMillis) {}
 
     /** Whether the remark of a response with code 16 is that of access control, and not of a topic's permission. */
     public static boolean isDenial(String remark) {
         return remark.startsWith("User:") || remark.startsWith("username ") || remark.startsWith("check signature ");
     }
 
-    @Override
-    public RequestSpec<ListDenials> spec() {
-        return SPEC;
-    }
-
     public static byte[] encode(Collection<Denial> denials) {
-        return Bodies.writeAll(denials, denial -> json -> {
-            json.writeStartObject();
-            json.writeStringField("user", denial.user);
-            json.writeStringField("host", denial.host);
-            json.writeStringField("actions", denial.actions);
-            json.writeStringField("resource", denial.resource);
-            json.writeStringField("reason", denial.reason);
-            json.writeBooleanField("served", denial.served);
-            json.writeNumberField("count", denial.count);
-            json.writeNumberField("lastTimestamp", denial.lastMillis);
-            json.writeEndObject();
-        });
+        return JsonMapper.STRICT.encode(denials);
     }
 
     public static List<Denial> decode(ByteBuffer body) {
-        return Bodies.readAll("denials", body, json -> {
-            Map<String, String> members = Bodies.members(json);
-            return new Denial(
-                    members.getOrDefault("user", ""),
-                    members.getOrDefault("host", ""),
-                    members.getOrDefault("actions", ""),
-                    members.getOrDefault("resource", ""),
-                    members.getOrDefault("reason", ""),
-                    Boolean.parseBoolean(members.get("served")),
-                    Json.parse("count", members.getOrDefault("count", "")),
-                    Json.parse("lastTimestamp", members.getOrDefault("lastTimestamp", "")));
-        });
+        return Bodies.readAll("denials", body, json -> JsonMapper.STRICT.read("denials", json, Denial.class));
     }
 }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.json.Json;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.time.Duration;
  *
  * @param overlapMillis how long the previous secret stays valid
  */
-public record RotateSecret(String user, String secret, long overlapMillis) implements Request {
+public record RotateSecret(String user, String secret, long overlapMillis) implements DeclaredRequest {
     public static final long MAX_OVERLAP_MILLIS = Duration.ofDays(365).toMillis();
 
     public static final RequestSpec<RotateSecret> SPEC = new RequestSpec<>(31_102, "ROTATE_SECRET", command -> {
@@ -25,11 +25,6 @@ public record RotateSecret(String user, String secret, long overlapMillis) imple
                 new String(Json.bytes(command.body()), UTF_8),
                 fields.number("overlapMillis", 0, MAX_OVERLAP_MILLIS));
     });
-
-    @Override
-    public RequestSpec<RotateSecret> spec() {
-        return SPEC;
-    }
 
     @Override
     public ExtFields toExt() {

@@ -2,8 +2,8 @@ package io.pharos.protocol.internal.controller;
 
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,16 +12,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address null to remove the controller
  */
-public record ChangeController(String id, @Nullable String address) implements Request {
+public record ChangeController(String id, @Nullable String address) implements DeclaredRequest {
     public static final RequestSpec<ChangeController> SPEC = new RequestSpec<>(31_150, "CHANGE_CONTROLLER", command -> {
         FieldReader fields = new FieldReader("CHANGE_CONTROLLER", command.ext());
         return new ChangeController(fields.text("id"), fields.flag("remove") ? null : fields.text("address"));
     });
-
-    @Override
-    public RequestSpec<ChangeController> spec() {
-        return SPEC;
-    }
 
     @Override
     public ExtFields toExt() {

@@ -1,13 +1,12 @@
 package io.pharos.protocol.internal.controller;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Reply;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
-import java.util.Map;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,7 +17,8 @@ import java.util.TreeMap;
  * @param brokerId negative for the best member of the sync state set
  * @param force an extension: also elect a replica that may lack confirmed messages
  */
-public record ElectMaster(String brokerName, long brokerId, boolean force) implements Request {
+public record ElectMaster(
+        String brokerName, @Field(orElse = "-1") long brokerId, boolean force) implements HeaderRequest {
     /** Response code CONTROLLER_BROKER_METADATA_NOT_EXIST: the controller does not know the broker group. */
     public static final int UNKNOWN_GROUP = 2008;
 
@@ -26,26 +26,9 @@ public record ElectMaster(String brokerName, long brokerId, boolean force) imple
     public static final int FAILED = 2012;
 
     public static final RequestSpec<ElectMaster> SPEC =
-            new RequestSpec<>(1002, "CONTROLLER_ELECT_MASTER", ElectMaster::decode);
+            HeaderMapper.spec(1002, "CONTROLLER_ELECT_MASTER", ElectMaster.class);
 
-    private static ElectMaster decode(Command command) {
-        FieldReader fields = new FieldReader("CONTROLLER_ELECT_MASTER", command.ext());
-        return new ElectMaster(fields.text("brokerName"), fields.numberOr("brokerId", -1), fields.flag("force"));
-    }
-
-    @Override
-    public RequestSpec<ElectMaster> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("brokerName", brokerName)
-                .put("brokerId", brokerId)
-                .put("force", force)
-                .build();
-    }
+    private record Body(String cluster, String brokerName, SortedMap<Long, String> brokerAddrs) {}
 
     /** The fields {@code masterBrokerId}, {@code masterAddress}, {@code masterEpoch}, and the group's members. */
     public static Reply reply(GroupState group) {
@@ -59,16 +42,6 @@ public record ElectMaster(String brokerName, long brokerId, boolean force) imple
                         .put("masterEpoch", group.masterEpoch())
                         .put("syncStateSetEpoch", group.setEpoch())
                         .build(),
-                Json.write(json -> {
-                    json.writeStartObject();
-                    json.writeStringField("cluster", group.cluster());
-                    json.writeStringField("brokerName", group.name());
-                    json.writeObjectFieldStart("brokerAddrs");
-                    for (Map.Entry<Long, String> member : addresses.entrySet()) {
-                        json.writeStringField(member.getKey().toString(), member.getValue());
-                    }
-                    json.writeEndObject();
-                    json.writeEndObject();
-                }));
+                JsonMapper.LENIENT.encode(new Body(group.cluster(), group.name(), addresses)));
     }
 }

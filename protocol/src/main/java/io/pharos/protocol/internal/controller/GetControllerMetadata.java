@@ -1,20 +1,16 @@
 package io.pharos.protocol.internal.controller;
 
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /** CONTROLLER_GET_METADATA_INFO (1005): the controller's leader and voters. Any controller responds. */
-public record GetControllerMetadata() implements Request {
+public record GetControllerMetadata() implements HeaderRequest {
     public static final RequestSpec<GetControllerMetadata> SPEC =
-            new RequestSpec<>(1005, "CONTROLLER_GET_METADATA_INFO", command -> new GetControllerMetadata());
-
-    @Override
-    public RequestSpec<GetControllerMetadata> spec() {
-        return SPEC;
-    }
+            HeaderMapper.spec(1005, "CONTROLLER_GET_METADATA_INFO", GetControllerMetadata.class);
 
     /**
      * The response's fields.
@@ -23,29 +19,17 @@ public record GetControllerMetadata() implements Request {
      * @param peers {@code id:host:port;} for each voter
      */
     public record Answer(
-            String group,
-            @Nullable String leaderId,
-            @Nullable String leaderAddress,
+            @Field(mayBeBlank = true) String group,
+            @Field("controllerLeaderId") @Nullable String leaderId,
+            @Field("controllerLeaderAddress") @Nullable String leaderAddress,
             boolean isLeader,
-            String peers) {
+            @Field(mayBeBlank = true) String peers) {
         public static Answer from(ExtFields ext) {
-            FieldReader fields = new FieldReader("CONTROLLER_GET_METADATA_INFO response", ext);
-            return new Answer(
-                    fields.presentText("group"),
-                    fields.optionalText("controllerLeaderId"),
-                    fields.optionalText("controllerLeaderAddress"),
-                    fields.flag("isLeader"),
-                    fields.presentText("peers"));
+            return HeaderMapper.decode("CONTROLLER_GET_METADATA_INFO response", ext, Answer.class);
         }
 
         public ExtFields toExt() {
-            return ExtFields.builder()
-                    .put("group", group)
-                    .put("controllerLeaderId", leaderId)
-                    .put("controllerLeaderAddress", leaderAddress)
-                    .put("isLeader", isLeader)
-                    .put("peers", peers)
-                    .build();
+            return HeaderMapper.encode(this);
         }
     }
 }

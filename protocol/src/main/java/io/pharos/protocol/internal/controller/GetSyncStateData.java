@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import java.util.Objects;
  *
  * @param allGroups asks for every group. Apache RocketMQ and older builds ignore it
  */
-public record GetSyncStateData(List<String> brokerNames, boolean allGroups) implements Request {
+public record GetSyncStateData(List<String> brokerNames, boolean allGroups) implements DeclaredRequest {
     private static final String ALL_GROUPS = "pharosAllGroups";
     private static final String WHAT = "sync state data";
     public static final RequestSpec<GetSyncStateData> SPEC =
@@ -41,11 +41,6 @@ public record GetSyncStateData(List<String> brokerNames, boolean allGroups) impl
                     Json.list(WHAT, json, name -> names.add(String.valueOf(Json.text(name))));
                     return new GetSyncStateData(names, allGroups);
                 });
-    }
-
-    @Override
-    public RequestSpec<GetSyncStateData> spec() {
-        return SPEC;
     }
 
     @Override

@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.controller;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.json.Json;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param ids empty for the whole group
  */
-public record RemoveReplicas(String brokerName, List<Long> ids) implements Request {
+public record RemoveReplicas(String brokerName, List<Long> ids) implements DeclaredRequest {
     /** Response code CONTROLLER_INVALID_CLEAN_BROKER_METADATA: the controller refused to remove a replica. */
     public static final int REFUSED = 2009;
 
@@ -33,11 +33,6 @@ public record RemoveReplicas(String brokerName, List<Long> ids) implements Reque
                         .filter(id -> !id.isBlank())
                         .map(id -> Json.parse("brokerControllerIdsToClean", id.trim()))
                         .toList());
-    }
-
-    @Override
-    public RequestSpec<RemoveReplicas> spec() {
-        return SPEC;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.controller;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInputStream;
@@ -36,7 +36,7 @@ public record ReplicaHeartbeat(
         Build build,
         int usedLevel,
         Mirror mirror)
-        implements Request {
+        implements DeclaredRequest {
     /** Response code CONTROLLER_NOT_LEADER: this controller is not the leader. */
     public static final int NOT_LEADER = 2007;
 
@@ -154,11 +154,6 @@ public record ReplicaHeartbeat(
                     body,
                     in -> new Answer(in.readLong(), in.readBoolean(), GroupState.readWithLevels(in)));
         }
-    }
-
-    @Override
-    public RequestSpec<ReplicaHeartbeat> spec() {
-        return SPEC;
     }
 
     @Override

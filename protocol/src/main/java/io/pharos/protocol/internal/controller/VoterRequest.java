@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.controller;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInputStream;
 import java.nio.ByteBuffer;
@@ -11,7 +11,7 @@ import java.util.List;
  * VOTER_REQUEST (31086): a controller asks for a peer's status, or to leave or join the voters. Each peer responds to
  * {@code STATUS} with a {@link Status}. The leader removes the sender from the Raft group or adds it.
  */
-public record VoterRequest(Operation operation, String voter) implements Request {
+public record VoterRequest(Operation operation, String voter) implements DeclaredRequest {
     public static final RequestSpec<VoterRequest> SPEC = new RequestSpec<>(
             31_086,
             "VOTER_REQUEST",
@@ -62,11 +62,6 @@ public record VoterRequest(Operation operation, String voter) implements Request
                             Wire.readList(in, DataInputStream::readLong),
                             Roster.read(in)));
         }
-    }
-
-    @Override
-    public RequestSpec<VoterRequest> spec() {
-        return SPEC;
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.pharos.protocol.internal.group;
 
 import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
+import io.pharos.protocol.internal.mapping.Field;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -14,7 +13,7 @@ import java.util.List;
  * <p>Responses: 0, also for topics that do not exist; 29 for an empty list, a blank name or a system topic, and then nothing is
  * deleted. Source: {@code DeleteTopicListRequestBody} of Apache RocketMQ 5.5.1.
  */
-public record DeleteTopics(List<String> topics) implements Request {
+public record DeleteTopics(@Field(TOPICS) List<String> topics) implements DeclaredRequest {
     public static final RequestSpec<DeleteTopics> SPEC =
             new RequestSpec<>(5_002, "DELETE_TOPIC_IN_BROKER_LIST", DeleteTopics::decode);
 
@@ -25,31 +24,14 @@ public record DeleteTopics(List<String> topics) implements Request {
     }
 
     private static DeleteTopics decode(Command command) {
-        String what = SPEC.name();
-        return Json.read(what, command.body(), json -> {
-            List<String> topics = new ArrayList<>();
-            Json.object(what, json, (name, value) -> {
-                if (name.equals(TOPICS)) {
-                    topics.addAll(NameList.read(what, value));
-                } else {
-                    value.skipChildren();
-                }
-            });
-            return new DeleteTopics(NameList.requireAny(what, topics));
-        });
-    }
-
-    @Override
-    public RequestSpec<DeleteTopics> spec() {
-        return SPEC;
+        DeleteTopics request =
+                NameList.mapper(SPEC.name(), TOPICS).decode(SPEC.name(), command.body(), DeleteTopics.class);
+        NameList.requireAny(SPEC.name(), request.topics);
+        return request;
     }
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Json.write(json -> {
-            json.writeStartObject();
-            NameList.write(json, TOPICS, topics);
-            json.writeEndObject();
-        }));
+        return ByteBuffer.wrap(NameList.mapper(SPEC.name(), TOPICS).encode(this));
     }
 }

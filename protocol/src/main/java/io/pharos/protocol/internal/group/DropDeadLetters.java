@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.group;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.route.Names;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param offsets of the messages in the queue; none to check only that the request would be accepted
  */
-public record DropDeadLetters(String group, int queueId, List<Long> offsets) implements Request {
+public record DropDeadLetters(String group, int queueId, List<Long> offsets) implements DeclaredRequest {
     public static final RequestSpec<DropDeadLetters> SPEC =
             new RequestSpec<>(31_253, "DROP_DEAD_LETTERS", DropDeadLetters::decode);
 
@@ -38,11 +38,6 @@ public record DropDeadLetters(String group, int queueId, List<Long> offsets) imp
                 fields.text("consumerGroup"),
                 (int) fields.number("queueId", 0, Integer.MAX_VALUE),
                 Numbers.decode(SPEC.name(), command.body(), MAX_OFFSETS));
-    }
-
-    @Override
-    public RequestSpec<DropDeadLetters> spec() {
-        return SPEC;
     }
 
     @Override

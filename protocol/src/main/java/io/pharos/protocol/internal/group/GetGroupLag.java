@@ -1,19 +1,13 @@
 package io.pharos.protocol.internal.group;
 
-import com.fasterxml.jackson.core.JsonParser;
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.json.Json;
-import java.io.IOException;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topic the topic to report even if the group does not consume it; null for those that it consumes, and its retry topics
  */
-public record GetGroupLag(String group, @Nullable String topic) implements Request {
-    public static final RequestSpec<GetGroupLag> SPEC = new RequestSpec<>(31_250, "GET_GROUP_LAG", GetGroupLag::decode);
+public record GetGroupLag(
+        @Field("consumerGroup") String group, @Nullable String topic) implements HeaderRequest {
+    public static final RequestSpec<GetGroupLag> SPEC = HeaderMapper.spec(31_250, "GET_GROUP_LAG", GetGroupLag.class);
 
-    private static final String WHAT = "group lag";
     private static final String POP_CONSUMERS = "hasPopConsumers";
 
     /** Whether the unconsumed messages of a queue are part of the group's lag. */
@@ -46,7 +40,14 @@ public record GetGroupLag(String group, @Nullable String topic) implements Reque
      * @param inFlight those of them that were delivered
      */
     public record Queue(
-            String topic, int queueId, State state, long min, long max, long offset, long unconsumed, long inFlight) {
+            String topic,
+            int queueId,
+            State state,
+            @Field("minOffset") long min,
+            @Field("maxOffset") long max,
+            long offset,
+            long unconsumed,
+            long inFlight) {
         /** The offset of the oldest unconsumed message, or the end of the queue. */
         public long first() {
             return Math.min(max, Math.max(min, offset));
@@ -64,66 +65,11 @@ public record GetGroupLag(String group, @Nullable String topic) implements Reque
     }
 
     public static byte[] encode(List<Queue> queues) {
-        return Json.write(json -> {
-            json.writeStartArray();
-            for (Queue queue : queues) {
-                json.writeStartObject();
-                json.writeStringField("topic", queue.topic);
-                json.writeNumberField("queueId", queue.queueId);
-                json.writeStringField("state", queue.state.name());
-                json.writeNumberField("minOffset", queue.min);
-                json.writeNumberField("maxOffset", queue.max);
-                json.writeNumberField("offset", queue.offset);
-                json.writeNumberField("unconsumed", queue.unconsumed);
-                json.writeNumberField("inFlight", queue.inFlight);
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-        });
+        return JsonMapper.STRICT.encode(queues);
     }
 
     /** Throws {@link io.pharos.protocol.frame.RequestFailed} or {@link IllegalArgumentException} if the body is malformed. */
     public static List<Queue> decodeQueues(ByteBuffer body) {
-        return Json.read(WHAT, body, json -> {
-            List<Queue> queues = new ArrayList<>();
-            Json.list(WHAT, json, element -> queues.add(readQueue(element)));
-            return queues;
-        });
-    }
-
-    private static Queue readQueue(JsonParser json) throws IOException {
-        Map<String, String> values = new HashMap<>();
-        Json.object(WHAT, json, (name, value) -> {
-            values.put(name, value.getValueAsString(""));
-            value.skipChildren();
-        });
-        ToLongFunction<String> number = name -> Json.parse(WHAT, values.getOrDefault(name, ""));
-        return new Queue(
-                values.getOrDefault("topic", ""),
-                (int) number.applyAsLong("queueId"),
-                State.valueOf(values.getOrDefault("state", "")),
-                number.applyAsLong("minOffset"),
-                number.applyAsLong("maxOffset"),
-                number.applyAsLong("offset"),
-                number.applyAsLong("unconsumed"),
-                number.applyAsLong("inFlight"));
-    }
-
-    private static GetGroupLag decode(Command command) {
-        FieldReader fields = new FieldReader(SPEC.name(), command.ext());
-        return new GetGroupLag(fields.text("consumerGroup"), fields.optionalText("topic"));
-    }
-
-    @Override
-    public RequestSpec<GetGroupLag> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", group)
-                .put("topic", topic)
-                .build();
+        return JsonMapper.STRICT.decodeList("group lag", body, Queue.class);
     }
 }

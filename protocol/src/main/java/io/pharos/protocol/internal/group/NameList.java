@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.group;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,7 +13,12 @@ final class NameList {
 
     private NameList() {}
 
-    static List<String> read(String what, JsonParser json) throws IOException {
+    /** Returns the mapper of a body in which this member is a list of names. */
+    static JsonMapper mapper(String what, String member) {
+        return JsonMapper.SORTED.reading(member, json -> read(what, json));
+    }
+
+    private static List<String> read(String what, JsonParser json) throws IOException {
         List<String> names = new ArrayList<>();
         Json.list(what, json, element -> {
             String name = Json.text(element);
@@ -27,18 +32,9 @@ final class NameList {
         return names;
     }
 
-    static List<String> requireAny(String what, List<String> names) {
+    static void requireAny(String what, List<String> names) {
         if (names.isEmpty()) {
             throw Json.refused(what, "the list of names is empty");
         }
-        return names;
-    }
-
-    static void write(JsonGenerator json, String member, List<String> names) throws IOException {
-        json.writeArrayFieldStart(member);
-        for (String name : names) {
-            json.writeString(name);
-        }
-        json.writeEndArray();
     }
 }

@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.group;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -27,7 +27,7 @@ public record PurgeTopic(
         long beforeMillis,
         boolean dryRun,
         List<Long> limits,
-        @Nullable Long begun) implements Request {
+        @Nullable Long begun) implements DeclaredRequest {
     public static final RequestSpec<PurgeTopic> SPEC = new RequestSpec<>(31_251, "PURGE_TOPIC", PurgeTopic::decode);
 
     public static final long ALL = Long.MAX_VALUE;
@@ -70,11 +70,6 @@ public record PurgeTopic(
                 fields.flag("dryRun"),
                 Numbers.decode(SPEC.name(), command.body(), MAX_QUEUES),
                 fields.optionalNumber(BEGUN, Long.MIN_VALUE, Long.MAX_VALUE));
-    }
-
-    @Override
-    public RequestSpec<PurgeTopic> spec() {
-        return SPEC;
     }
 
     @Override

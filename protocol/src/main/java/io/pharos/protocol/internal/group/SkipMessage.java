@@ -1,10 +1,10 @@
 package io.pharos.protocol.internal.group;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * SKIP_MESSAGE (31252): copies the message that blocks a group to its dead letters, and moves the group past it. An extension.
@@ -14,8 +14,14 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param offset of the message; {@link #OLDEST} for the group's oldest unconsumed one
  * @param dryRun whether nothing is changed
  */
-public record SkipMessage(String group, String topic, int queueId, long offset, boolean dryRun) implements Request {
-    public static final RequestSpec<SkipMessage> SPEC = new RequestSpec<>(31_252, "SKIP_MESSAGE", SkipMessage::decode);
+public record SkipMessage(
+        @Field("consumerGroup") String group,
+        String topic,
+        @Field(min = 0) int queueId,
+        @Field(min = OLDEST) long offset,
+        boolean dryRun)
+        implements HeaderRequest {
+    public static final RequestSpec<SkipMessage> SPEC = HeaderMapper.spec(31_252, "SKIP_MESSAGE", SkipMessage.class);
 
     public static final long OLDEST = -1;
 
@@ -25,49 +31,17 @@ public record SkipMessage(String group, String topic, int queueId, long offset, 
      * @param id its unique key, or else its offset id
      * @param redelivered the later messages that consumers have pulled, and receive again
      */
-    public record Skipped(long offset, String id, long storeMillis, long redelivered) {
+    public record Skipped(
+            @Field(min = 0) long offset,
+            @Field("msgId") String id,
+            @Field(value = "storeTimestamp", orElse = "0") long storeMillis,
+            @Field(orElse = "0") long redelivered) {
         public ExtFields toExt() {
-            return ExtFields.builder()
-                    .put("offset", offset)
-                    .put("msgId", id)
-                    .put("storeTimestamp", storeMillis)
-                    .put("redelivered", redelivered)
-                    .build();
+            return HeaderMapper.encode(this);
         }
 
         public static Skipped from(ExtFields ext) {
-            FieldReader fields = new FieldReader(SPEC.name(), ext);
-            return new Skipped(
-                    fields.number("offset", 0, Long.MAX_VALUE),
-                    fields.text("msgId"),
-                    fields.numberOr("storeTimestamp", 0),
-                    fields.numberOr("redelivered", 0));
+            return HeaderMapper.decode(SPEC.name(), ext, Skipped.class);
         }
-    }
-
-    private static SkipMessage decode(Command command) {
-        FieldReader fields = new FieldReader(SPEC.name(), command.ext());
-        return new SkipMessage(
-                fields.text("consumerGroup"),
-                fields.text("topic"),
-                (int) fields.number("queueId", 0, Integer.MAX_VALUE),
-                fields.number("offset", OLDEST, Long.MAX_VALUE),
-                fields.flag("dryRun"));
-    }
-
-    @Override
-    public RequestSpec<SkipMessage> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.builder()
-                .put("consumerGroup", group)
-                .put("topic", topic)
-                .put("queueId", queueId)
-                .put("offset", offset)
-                .put("dryRun", dryRun)
-                .build();
     }
 }

@@ -1,12 +1,11 @@
 package io.pharos.protocol.internal.grpc;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.internal.json.Rows;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 
 /**
  * LIST_GRPC_CLIENTS (31076): the gRPC clients for which one replica is the entry to the cluster. In {@code PROXY} mode those
@@ -14,9 +13,9 @@ import java.util.Map;
  *
  * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ and Pharos 1.1.0.
  */
-public record ListGrpcClients() implements Request {
+public record ListGrpcClients() implements HeaderRequest {
     public static final RequestSpec<ListGrpcClients> SPEC =
-            new RequestSpec<>(31_076, "LIST_GRPC_CLIENTS", command -> new ListGrpcClients());
+            HeaderMapper.spec(31_076, "LIST_GRPC_CLIENTS", ListGrpcClients.class);
 
     /**
      * A client.
@@ -26,51 +25,25 @@ public record ListGrpcClients() implements Request {
      */
     public record Client(String clientId, String address, String endpoint, boolean local) {}
 
+    private record Endpoint(String address) {}
+
+    private record Body(List<Endpoint> endpoints, List<Client> clients) {}
+
     /**
      * The body of the response.
      *
      * @param endpoints where the replica advertises gRPC, as {@code host:port}
      */
     public record Answer(List<String> endpoints, List<Client> clients) {
+        private static final JsonMapper JSON = JsonMapper.STRICT.sorted(type -> type != Body.class);
+
         public byte[] encode() {
-            return new Rows()
-                    .add("endpoints", endpoints, endpoint -> Map.of("address", endpoint))
-                    .add(
-                            "clients",
-                            clients,
-                            client -> Map.of(
-                                    "clientId",
-                                    client.clientId,
-                                    "address",
-                                    client.address,
-                                    "endpoint",
-                                    client.endpoint,
-                                    "local",
-                                    client.local))
-                    .encode();
+            return JSON.encode(new Body(endpoints.stream().map(Endpoint::new).toList(), clients));
         }
 
         public static Answer decode(ByteBuffer body) {
-            Rows rows = Rows.decode("gRPC clients", body);
-            return new Answer(
-                    rows.get("endpoints", row -> row.text("address")),
-                    rows.get(
-                            "clients",
-                            row -> new Client(
-                                    row.text("clientId"),
-                                    row.text("address"),
-                                    row.text("endpoint"),
-                                    row.flag("local"))));
+            Body read = JSON.decode("gRPC clients", body, Body.class);
+            return new Answer(read.endpoints.stream().map(Endpoint::address).toList(), read.clients);
         }
-    }
-
-    @Override
-    public RequestSpec<ListGrpcClients> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.EMPTY;
     }
 }

@@ -1,9 +1,9 @@
 package io.pharos.protocol.internal.grpc;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import java.util.Objects;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * RECONNECT_GRPC_CLIENTS (31077): makes the clients of one endpoint open a new connection, which a load balancer may give to
@@ -13,20 +13,7 @@ import java.util.Objects;
  *
  * @param endpoint as in {@link ListGrpcClients.Client}
  */
-public record ReconnectGrpcClients(String endpoint) implements Request {
-    public static final RequestSpec<ReconnectGrpcClients> SPEC = new RequestSpec<>(
-            31_077,
-            "RECONNECT_GRPC_CLIENTS",
-            command -> new ReconnectGrpcClients(
-                    Objects.requireNonNullElse(command.ext().get("endpoint"), "")));
-
-    @Override
-    public RequestSpec<ReconnectGrpcClients> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.of("endpoint", endpoint);
-    }
+public record ReconnectGrpcClients(@Field(orElse = "") String endpoint) implements HeaderRequest {
+    public static final RequestSpec<ReconnectGrpcClients> SPEC =
+            HeaderMapper.spec(31_077, "RECONNECT_GRPC_CLIENTS", ReconnectGrpcClients.class);
 }

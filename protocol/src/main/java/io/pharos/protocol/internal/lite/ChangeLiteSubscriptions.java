@@ -2,9 +2,11 @@ package io.pharos.protocol.internal.lite;
 
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
+import io.pharos.protocol.internal.mapping.Field;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.json.Json;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,7 +18,8 @@ import java.util.List;
  * <p>Responses: 0; 16; 17; 26; 29; 604 without a change; 2018. Pharos adds the header {@link #EVICTED}. Source: Apache
  * RocketMQ's {@code LiteSubscriptionCtlRequestBody}.
  */
-public record ChangeLiteSubscriptions(List<LiteSubscription> changes) implements Request {
+public record ChangeLiteSubscriptions(
+        @Field("subscriptionSet") List<LiteSubscription> changes) implements DeclaredRequest {
     public static final RequestSpec<ChangeLiteSubscriptions> SPEC =
             new RequestSpec<>(200_071, "LITE_SUBSCRIPTION_CTL", ChangeLiteSubscriptions::decode);
 
@@ -72,20 +75,7 @@ public record ChangeLiteSubscriptions(List<LiteSubscription> changes) implements
     }
 
     @Override
-    public RequestSpec<ChangeLiteSubscriptions> spec() {
-        return SPEC;
-    }
-
-    @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Json.write(json -> {
-            json.writeStartObject();
-            json.writeArrayFieldStart("subscriptionSet");
-            for (LiteSubscription change : changes) {
-                change.write(json);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        }));
+        return ByteBuffer.wrap(JsonMapper.SORTED.encode(this));
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.protocol.internal.lite;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ public record LiteSubscription(
         String clientId,
         String group,
         String topic,
-        List<String> names,
-        @Nullable Start start) {
+        @Field("liteTopicSet") List<String> names,
+        @Field("offsetOption") @Nullable Start start) {
     private static final String WHAT = "lite subscription";
     private static final int MAX_CLIENT_ID_CHARS = 255;
 
@@ -75,26 +75,6 @@ public record LiteSubscription(
             throw invalid("clientId must have 1 to " + MAX_CLIENT_ID_CHARS + " characters");
         }
         return id;
-    }
-
-    void write(JsonGenerator json) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("action", action.name());
-        json.writeStringField("clientId", clientId);
-        json.writeStringField("group", group);
-        json.writeArrayFieldStart("liteTopicSet");
-        for (String name : names) {
-            json.writeString(name);
-        }
-        json.writeEndArray();
-        if (start != null) {
-            json.writeObjectFieldStart("offsetOption");
-            json.writeStringField("type", start.type.name());
-            json.writeNumberField("value", start.value);
-            json.writeEndObject();
-        }
-        json.writeStringField("topic", topic);
-        json.writeEndObject();
     }
 
     static LiteSubscription read(JsonParser json, int maxNames) throws IOException {

@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.lite;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 
 /**
  * RESET_LITE_OFFSET (31192): moves a group back or forward in one lite topic, and ends its current delivery. An
@@ -13,7 +13,7 @@ import io.pharos.protocol.frame.RequestSpec;
  * <p>Responses: 0 with the new {@link #OFFSET}; 22 if the broker does not have the name; 26; 29.
  */
 public record ResetLiteOffset(String group, String topic, String liteTopic, LiteSubscription.Start start)
-        implements Request {
+        implements DeclaredRequest {
     public static final RequestSpec<ResetLiteOffset> SPEC =
             new RequestSpec<>(31_192, "RESET_LITE_OFFSET", ResetLiteOffset::decode);
 
@@ -29,11 +29,6 @@ public record ResetLiteOffset(String group, String topic, String liteTopic, Lite
                 new LiteSubscription.Start(
                         LiteSubscription.named(LiteSubscription.Start.Type.class, fields.text("optionType")),
                         fields.number("optionValue", 0, Long.MAX_VALUE)));
-    }
-
-    @Override
-    public RequestSpec<ResetLiteOffset> spec() {
-        return SPEC;
     }
 
     @Override

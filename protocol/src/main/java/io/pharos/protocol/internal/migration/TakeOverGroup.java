@@ -1,9 +1,8 @@
 package io.pharos.protocol.internal.migration;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * TAKE_OVER_GROUP (31221): a slave copies the rest from its retired Apache RocketMQ
@@ -11,19 +10,7 @@ import io.pharos.protocol.frame.RequestSpec;
  *
  * @param register whether it also registers as the master, which brings the clients
  */
-public record TakeOverGroup(boolean register) implements Request {
-    public static final RequestSpec<TakeOverGroup> SPEC = new RequestSpec<>(
-            31_221,
-            "TAKE_OVER_GROUP",
-            command -> new TakeOverGroup(new FieldReader("TAKE_OVER_GROUP", command.ext()).flag("register")));
-
-    @Override
-    public RequestSpec<TakeOverGroup> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.of("register", Boolean.toString(register));
-    }
+public record TakeOverGroup(boolean register) implements HeaderRequest {
+    public static final RequestSpec<TakeOverGroup> SPEC =
+            HeaderMapper.spec(31_221, "TAKE_OVER_GROUP", TakeOverGroup.class);
 }

@@ -1,7 +1,8 @@
 package io.pharos.protocol.internal.mirror;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -13,17 +14,12 @@ import java.util.List;
  * GET_MIRROR_STATUS (31201): a replica's part in mirroring, for tools. Responses: 0 with a {@link Status}; 14 from a broker
  * without {@code mirrorRegion}.
  */
-public record GetMirrorStatus() implements Request {
+public record GetMirrorStatus() implements HeaderRequest {
     public static final RequestSpec<GetMirrorStatus> SPEC =
-            new RequestSpec<>(31_201, "GET_MIRROR_STATUS", command -> new GetMirrorStatus());
+            HeaderMapper.spec(31_201, "GET_MIRROR_STATUS", GetMirrorStatus.class);
 
     /** Names a broker's region in its runtime info. */
     public static final String REGION_KEY = "pharosMirrorRegion";
-
-    @Override
-    public RequestSpec<GetMirrorStatus> spec() {
-        return SPEC;
-    }
 
     /** What a replica does. */
     public enum Role {

@@ -1,7 +1,8 @@
 package io.pharos.protocol.internal.mirror;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -15,14 +16,8 @@ import org.jspecify.annotations.Nullable;
  * GET_REGION (31200): a replica asks another one which region is active. Responses: 0 with a {@link Report}; 14 from a
  * broker without {@code mirrorRegion}.
  */
-public record GetRegion() implements Request {
-    public static final RequestSpec<GetRegion> SPEC =
-            new RequestSpec<>(31_200, "GET_REGION", command -> new GetRegion());
-
-    @Override
-    public RequestSpec<GetRegion> spec() {
-        return SPEC;
-    }
+public record GetRegion() implements HeaderRequest {
+    public static final RequestSpec<GetRegion> SPEC = HeaderMapper.spec(31_200, "GET_REGION", GetRegion.class);
 
     /**
      * What a replica knows.

@@ -2,8 +2,8 @@ package io.pharos.protocol.internal.mirror;
 
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 
 /**
  * PROMOTE_REGION (31203): a controller elects a master in the next term, whatever the other region does. Repeating it
@@ -12,7 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param brokerId the standby to elect. A region that has a master keeps it instead
  * @param afterTerm a term that the other region has or may have, although no replica here knows it; -1 for none
  */
-public record PromoteRegion(String brokerName, long brokerId, long afterTerm) implements Request {
+public record PromoteRegion(String brokerName, long brokerId, long afterTerm) implements DeclaredRequest {
     public static final RequestSpec<PromoteRegion> SPEC = new RequestSpec<>(31_203, "PROMOTE_REGION", command -> {
         FieldReader fields = new FieldReader("PROMOTE_REGION", command.ext());
         return new PromoteRegion(
@@ -25,11 +25,6 @@ public record PromoteRegion(String brokerName, long brokerId, long afterTerm) im
 
     public PromoteRegion(String brokerName, long brokerId) {
         this(brokerName, brokerId, -1);
-    }
-
-    @Override
-    public RequestSpec<PromoteRegion> spec() {
-        return SPEC;
     }
 
     @Override

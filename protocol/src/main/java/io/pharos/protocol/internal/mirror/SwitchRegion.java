@@ -1,9 +1,8 @@
 package io.pharos.protocol.internal.mirror;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * SWITCH_REGION (31202): the master stops writing and seals its log for another region, whose controllers then elect a
@@ -11,19 +10,6 @@ import io.pharos.protocol.frame.RequestSpec;
  *
  * @param dryRun only checks
  */
-public record SwitchRegion(String region, boolean dryRun) implements Request {
-    public static final RequestSpec<SwitchRegion> SPEC = new RequestSpec<>(31_202, "SWITCH_REGION", command -> {
-        FieldReader fields = new FieldReader("SWITCH_REGION", command.ext());
-        return new SwitchRegion(fields.text("region"), fields.flag("dryRun"));
-    });
-
-    @Override
-    public RequestSpec<SwitchRegion> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.builder().put("region", region).put("dryRun", dryRun).build();
-    }
+public record SwitchRegion(String region, boolean dryRun) implements HeaderRequest {
+    public static final RequestSpec<SwitchRegion> SPEC = HeaderMapper.spec(31_202, "SWITCH_REGION", SwitchRegion.class);
 }

@@ -1,12 +1,11 @@
 package io.pharos.protocol.internal.pop;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.internal.json.Rows;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 
 /**
  * LIST_POP_RETRIES (31075): the popped messages of all groups that wait for their next attempt, so that a drain can move
@@ -15,9 +14,9 @@ import java.util.Map;
  * <p>Responses: 0 with at most {@link #MAX_RETRIES} of them, those of ordered consumers last; 3 from Apache RocketMQ and
  * Pharos 1.1.0.
  */
-public record ListPopRetries() implements Request {
+public record ListPopRetries() implements HeaderRequest {
     public static final RequestSpec<ListPopRetries> SPEC =
-            new RequestSpec<>(31_075, "LIST_POP_RETRIES", command -> new ListPopRetries());
+            HeaderMapper.spec(31_075, "LIST_POP_RETRIES", ListPopRetries.class);
 
     public static final int MAX_RETRIES = 10_000;
 
@@ -40,45 +39,13 @@ public record ListPopRetries() implements Request {
             int attempts,
             boolean ordered) {}
 
+    private record Body(List<Retry> retries) {}
+
     public static byte[] encode(List<Retry> retries) {
-        return new Rows()
-                .add(
-                        "retries",
-                        retries,
-                        retry -> Map.of(
-                                "group", retry.group,
-                                "topic", retry.topic,
-                                "queueId", retry.queueId,
-                                "offset", retry.offset,
-                                "popTime", retry.popTime,
-                                "dueMillis", retry.dueMillis,
-                                "attempts", retry.attempts,
-                                "ordered", retry.ordered))
-                .encode();
+        return JsonMapper.SORTED.encode(new Body(retries));
     }
 
     public static List<Retry> decode(ByteBuffer body) {
-        return Rows.decode("pop retries", body)
-                .get(
-                        "retries",
-                        row -> new Retry(
-                                row.text("group"),
-                                row.text("topic"),
-                                (int) row.number("queueId"),
-                                row.number("offset"),
-                                row.number("popTime"),
-                                row.number("dueMillis"),
-                                (int) row.number("attempts"),
-                                row.flag("ordered")));
-    }
-
-    @Override
-    public RequestSpec<ListPopRetries> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.EMPTY;
+        return JsonMapper.STRICT.decode("pop retries", body, Body.class).retries;
     }
 }

@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.quota;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param limits empty for all that the subject can have
  */
-public record DeleteQuota(QuotaSubject subject, Set<Limit> limits) implements Request {
+public record DeleteQuota(QuotaSubject subject, Set<Limit> limits) implements DeclaredRequest {
     public static final RequestSpec<DeleteQuota> SPEC = new RequestSpec<>(31_121, "DELETE_QUOTA", DeleteQuota::decode);
 
     public DeleteQuota {
@@ -31,11 +31,6 @@ public record DeleteQuota(QuotaSubject subject, Set<Limit> limits) implements Re
                 keys == null || keys.isEmpty()
                         ? Set.of()
                         : Stream.of(keys.split(",", -1)).map(Limit::of).collect(Collectors.toSet()));
-    }
-
-    @Override
-    public RequestSpec<DeleteQuota> spec() {
-        return SPEC;
     }
 
     @Override

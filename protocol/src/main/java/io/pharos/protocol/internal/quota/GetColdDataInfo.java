@@ -1,7 +1,8 @@
 package io.pharos.protocol.internal.quota;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +11,9 @@ import java.util.Map;
  * GET_COLD_DATA_FLOW_CTR_INFO (2003): the limits on cold data, and recent cold reads. Source: Apache RocketMQ's
  * {@code ColdDataCgCtrService} and {@code AccAndTimeStamp}.
  */
-public record GetColdDataInfo() implements Request {
+public record GetColdDataInfo() implements HeaderRequest {
     public static final RequestSpec<GetColdDataInfo> SPEC =
-            new RequestSpec<>(2003, "GET_COLD_DATA_FLOW_CTR_INFO", command -> new GetColdDataInfo());
+            HeaderMapper.spec(2003, "GET_COLD_DATA_FLOW_CTR_INFO", GetColdDataInfo.class);
 
     /**
      * The cold reads of one group.
@@ -49,10 +50,5 @@ public record GetColdDataInfo() implements Request {
             json.writeEndObject();
             json.writeEndObject();
         });
-    }
-
-    @Override
-    public RequestSpec<GetColdDataInfo> spec() {
-        return SPEC;
     }
 }

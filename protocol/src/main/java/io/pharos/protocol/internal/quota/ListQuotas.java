@@ -1,33 +1,19 @@
 package io.pharos.protocol.internal.quota;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.FieldReader;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * LIST_QUOTAS (31122): the quotas of a broker. {@link Quota#decodeAll} reads the response's body.
  *
  * @param withGroups whether to include those of consumer groups, which earlier releases of the tools cannot read
  */
-public record ListQuotas(boolean withGroups) implements Request {
-    public static final RequestSpec<ListQuotas> SPEC = new RequestSpec<>(
-            31_122,
-            "LIST_QUOTAS",
-            command -> new ListQuotas(new FieldReader("LIST_QUOTAS", command.ext()).flag("withGroups")));
+public record ListQuotas(boolean withGroups) implements HeaderRequest {
+    public static final RequestSpec<ListQuotas> SPEC = HeaderMapper.spec(31_122, "LIST_QUOTAS", ListQuotas.class);
 
     /** Lists all quotas. */
     public ListQuotas() {
         this(true);
-    }
-
-    @Override
-    public RequestSpec<ListQuotas> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return ExtFields.builder().put("withGroups", withGroups).build();
     }
 }

@@ -2,8 +2,9 @@ package io.pharos.protocol.internal.quota;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 
 /**
@@ -12,17 +13,12 @@ import java.nio.ByteBuffer;
  *
  * @param body the group's name in UTF-8
  */
-public record RemoveColdDataLimit(ByteBuffer body) implements Request {
-    public static final RequestSpec<RemoveColdDataLimit> SPEC = new RequestSpec<>(
-            2002, "REMOVE_COLD_DATA_FLOW_CTR_CONFIG", command -> new RemoveColdDataLimit(command.body()));
+public record RemoveColdDataLimit(ByteBuffer body) implements HeaderRequest {
+    public static final RequestSpec<RemoveColdDataLimit> SPEC =
+            HeaderMapper.spec(2002, "REMOVE_COLD_DATA_FLOW_CTR_CONFIG", RemoveColdDataLimit.class);
 
     /** Throws {@link io.pharos.protocol.frame.RequestFailed} for an invalid name. */
     public QuotaSubject group() {
         return QuotaSubject.group(UTF_8.decode(body.duplicate()).toString());
-    }
-
-    @Override
-    public RequestSpec<RemoveColdDataLimit> spec() {
-        return SPEC;
     }
 }

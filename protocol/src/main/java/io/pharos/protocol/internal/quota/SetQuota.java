@@ -1,11 +1,11 @@
 package io.pharos.protocol.internal.quota;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 
 /** SET_QUOTA (31120): sets the limits in the body. The subject's other limits stay. */
-public record SetQuota(Quota quota) implements Request {
+public record SetQuota(Quota quota) implements DeclaredRequest {
     public static final RequestSpec<SetQuota> SPEC =
             new RequestSpec<>(31_120, "SET_QUOTA", command -> new SetQuota(Quota.decode(command.body())));
 
@@ -13,11 +13,6 @@ public record SetQuota(Quota quota) implements Request {
         if (quota.limits().isEmpty()) {
             throw QuotaSubject.invalid("the quota has no limit; give at least one");
         }
-    }
-
-    @Override
-    public RequestSpec<SetQuota> spec() {
-        return SPEC;
     }
 
     @Override

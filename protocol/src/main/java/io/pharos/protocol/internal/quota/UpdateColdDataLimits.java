@@ -3,8 +3,9 @@ package io.pharos.protocol.internal.quota;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -18,9 +19,9 @@ import java.util.Properties;
  *
  * @param body lines {@code group=threshold} in UTF-8, where a threshold is in bytes per {@link #PERIOD_SECONDS}
  */
-public record UpdateColdDataLimits(ByteBuffer body) implements Request {
-    public static final RequestSpec<UpdateColdDataLimits> SPEC = new RequestSpec<>(
-            2001, "UPDATE_COLD_DATA_FLOW_CTR_CONFIG", command -> new UpdateColdDataLimits(command.body()));
+public record UpdateColdDataLimits(ByteBuffer body) implements HeaderRequest {
+    public static final RequestSpec<UpdateColdDataLimits> SPEC =
+            HeaderMapper.spec(2001, "UPDATE_COLD_DATA_FLOW_CTR_CONFIG", UpdateColdDataLimits.class);
 
     /** Apache RocketMQ counts a group's cold bytes for this long, and then starts again. */
     public static final int PERIOD_SECONDS = 5;
@@ -52,10 +53,5 @@ public record UpdateColdDataLimits(ByteBuffer body) implements Request {
                     + "]; give the bytes per " + PERIOD_SECONDS + " s as a whole number, 1 or more");
         }
         return new Quota(group, Map.of(Limit.COLD_BYTES_OUT, Math.min(Limit.MAX, (bytes - 1) / PERIOD_SECONDS + 1)));
-    }
-
-    @Override
-    public RequestSpec<UpdateColdDataLimits> spec() {
-        return SPEC;
     }
 }

@@ -2,10 +2,10 @@ package io.pharos.protocol.internal.replication;
 
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  * @param from where the session starts; only the first fetch sets it
  * @param stored offset up to which the slave has the master's log
  */
-public record FetchLog(long session, long from, long stored) implements Request {
+public record FetchLog(long session, long from, long stored) implements DeclaredRequest {
     public static final RequestSpec<FetchLog> SPEC = new RequestSpec<>(
             31_081,
             "FETCH_LOG",
@@ -35,11 +35,6 @@ public record FetchLog(long session, long from, long stored) implements Request 
     public static long logStartOf(Command response) {
         String start = response.ext().get(LOG_START);
         return start == null ? 0 : Long.parseLong(start);
-    }
-
-    @Override
-    public RequestSpec<FetchLog> spec() {
-        return SPEC;
     }
 
     @Override

@@ -1,24 +1,19 @@
 package io.pharos.protocol.internal.replication;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 
 /**
  * FETCH_RECORD (31088): a slave asks for one record, to repair its own. The master checks the record, so this also
  * tells it of a corrupt one. Responses: 0 with an {@link Answer}; 1 if the master's record is corrupt.
  */
-public record FetchRecord(long session, long offset) implements Request {
+public record FetchRecord(long session, long offset) implements DeclaredRequest {
     public static final RequestSpec<FetchRecord> SPEC = new RequestSpec<>(
             31_088,
             "FETCH_RECORD",
             command ->
                     Wire.decode("FETCH_RECORD", command.body(), in -> new FetchRecord(in.readLong(), in.readLong())));
-
-    @Override
-    public RequestSpec<FetchRecord> spec() {
-        return SPEC;
-    }
 
     @Override
     public ByteBuffer body() {

@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.replication;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param position in the file. Without a file name, the start of the slave's log, or 0 if it is empty
  */
-public record FetchSnapshot(long session, String file, long position) implements Request {
+public record FetchSnapshot(long session, String file, long position) implements DeclaredRequest {
     public static final RequestSpec<FetchSnapshot> SPEC = new RequestSpec<>(
             31_082,
             "FETCH_SNAPSHOT",
@@ -22,11 +22,6 @@ public record FetchSnapshot(long session, String file, long position) implements
                     "FETCH_SNAPSHOT",
                     command.body(),
                     in -> new FetchSnapshot(in.readLong(), in.readUTF(), in.readLong())));
-
-    @Override
-    public RequestSpec<FetchSnapshot> spec() {
-        return SPEC;
-    }
 
     @Override
     public ByteBuffer body() {

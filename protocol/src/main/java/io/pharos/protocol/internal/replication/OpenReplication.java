@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.replication;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -23,7 +23,7 @@ public record OpenReplication(
         boolean learner,
         Build build,
         String standbyRegion)
-        implements Request {
+        implements DeclaredRequest {
     public static final RequestSpec<OpenReplication> SPEC = new RequestSpec<>(
             31_080,
             "OPEN_REPLICATION",
@@ -53,11 +53,6 @@ public record OpenReplication(
 
     public boolean isStandby() {
         return !standbyRegion.isEmpty();
-    }
-
-    @Override
-    public RequestSpec<OpenReplication> spec() {
-        return SPEC;
     }
 
     @Override

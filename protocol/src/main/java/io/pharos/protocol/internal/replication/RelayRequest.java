@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.replication;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Language;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.json.Json;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -23,7 +23,7 @@ import java.util.Map;
  * @param certificateNames of the client's connection
  */
 public record RelayRequest(long replica, String peer, List<String> certificateNames, Command command)
-        implements Request {
+        implements DeclaredRequest {
 
     /**
      * Response code CONTROLLER_INVALID_MASTER: a request was relayed to a replica that is not the master. That replica
@@ -33,11 +33,6 @@ public record RelayRequest(long replica, String peer, List<String> certificateNa
 
     public static final RequestSpec<RelayRequest> SPEC = new RequestSpec<>(
             31_083, "RELAY_REQUEST", command -> Wire.decode("RELAY_REQUEST", command.body(), RelayRequest::read));
-
-    @Override
-    public RequestSpec<RelayRequest> spec() {
-        return SPEC;
-    }
 
     @Override
     public ByteBuffer body() {

@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.replication;
 
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 
 /**
@@ -11,17 +11,12 @@ import java.nio.ByteBuffer;
  *
  * @param challenge true from the master, false from the slave
  */
-public record ReplicaProof(boolean challenge, long nonce) implements Request {
+public record ReplicaProof(boolean challenge, long nonce) implements DeclaredRequest {
     public static final RequestSpec<ReplicaProof> SPEC = new RequestSpec<>(
             31_089,
             "REPLICA_PROOF",
             command -> Wire.decode(
                     "REPLICA_PROOF", command.body(), in -> new ReplicaProof(in.readBoolean(), in.readLong())));
-
-    @Override
-    public RequestSpec<ReplicaProof> spec() {
-        return SPEC;
-    }
 
     @Override
     public ByteBuffer body() {

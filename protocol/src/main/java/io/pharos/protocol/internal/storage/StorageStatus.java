@@ -1,13 +1,10 @@
 package io.pharos.protocol.internal.storage;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +28,7 @@ public record StorageStatus(
         @Nullable Tier tier,
         List<Topic> topics) {
     private static final String WHAT = "storage status";
+    private static final JsonMapper JSON = JsonMapper.LENIENT.with(Topic.class, Topic::read, JsonMapper.LENIENT::write);
 
     /**
      * The second tier.
@@ -52,37 +50,7 @@ public record StorageStatus(
             boolean backup,
             long backupMillis,
             String problem,
-            String localExcess) {
-        private void write(JsonGenerator json) throws IOException {
-            json.writeObjectFieldStart("tier");
-            json.writeStringField("url", url);
-            json.writeNumberField("objects", objects);
-            json.writeNumberField("storedBytes", storedBytes);
-            json.writeNumberField("lagBytes", lagBytes);
-            json.writeNumberField("lagMillis", lagMillis);
-            json.writeNumberField("tierOnlyMessages", tierOnlyMessages);
-            json.writeBooleanField("backup", backup);
-            json.writeNumberField("backupMillis", backupMillis);
-            json.writeStringField("problem", problem);
-            json.writeStringField("localExcess", localExcess);
-            json.writeEndObject();
-        }
-
-        private static Tier read(JsonParser json) throws IOException {
-            Scalars values = Scalars.read(WHAT, json, Map.of());
-            return new Tier(
-                    values.text("url"),
-                    values.number("objects"),
-                    values.number("storedBytes"),
-                    values.number("lagBytes"),
-                    values.number("lagMillis"),
-                    values.number("tierOnlyMessages"),
-                    values.flag("backup"),
-                    values.number("backupMillis"),
-                    values.text("problem"),
-                    values.text("localExcess"));
-        }
-    }
+            String localExcess) {}
 
     /**
      * A topic's share.
@@ -109,76 +77,28 @@ public record StorageStatus(
             return localBytes == 0 ? 1 : unpackedBytes / (double) localBytes;
         }
 
-        private void write(JsonGenerator json) throws IOException {
-            json.writeStartObject();
-            json.writeStringField("name", name);
-            json.writeNumberField("retentionHours", retentionHours);
-            json.writeBooleanField("inherited", inherited);
-            json.writeNumberField("messages", messages);
-            json.writeNumberField("localBytes", localBytes);
-            json.writeNumberField("tierBytes", tierBytes);
-            json.writeNumberField("tierOnlyMessages", tierOnlyMessages);
-            json.writeBooleanField("batched", batched);
-            json.writeNumberField("unpackedBytes", unpackedBytes);
-            json.writeEndObject();
-        }
-
         private static Topic read(JsonParser json) throws IOException {
-            Scalars values = Scalars.read(WHAT, json, Map.of());
-            return new Topic(
-                    values.text("name"),
-                    values.number("retentionHours"),
-                    values.flag("inherited"),
-                    values.number("messages"),
-                    values.number("localBytes"),
-                    values.number("tierBytes"),
-                    values.number("tierOnlyMessages"),
-                    values.flag("batched"),
-                    values.flag("batched") ? values.number("unpackedBytes") : values.number("localBytes"));
+            Topic topic = JsonMapper.LENIENT.read(WHAT, json, Topic.class);
+            return topic.batched
+                    ? topic
+                    : new Topic(
+                            topic.name,
+                            topic.retentionHours,
+                            topic.inherited,
+                            topic.messages,
+                            topic.localBytes,
+                            topic.tierBytes,
+                            topic.tierOnlyMessages,
+                            false,
+                            topic.localBytes);
         }
     }
 
     public byte[] encode() {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeNumberField("nowMillis", nowMillis);
-            json.writeNumberField("retentionHours", retentionHours);
-            json.writeNumberField("localBytes", localBytes);
-            json.writeNumberField("diskPercent", diskPercent);
-            json.writeNumberField("topicCount", topicCount);
-            json.writeNumberField("clockJumpMillis", clockJumpMillis);
-            if (tier != null) {
-                tier.write(json);
-            }
-            json.writeArrayFieldStart("topics");
-            for (Topic topic : topics) {
-                topic.write(json);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        });
+        return JSON.encode(this);
     }
 
     public static StorageStatus decode(ByteBuffer body) {
-        List<Tier> tiers = new ArrayList<>();
-        List<Topic> topics = new ArrayList<>();
-        Scalars values = Json.read(
-                WHAT,
-                body,
-                json -> Scalars.read(
-                        WHAT,
-                        json,
-                        Map.of(
-                                "tier", tier -> tiers.add(Tier.read(tier)),
-                                "topics", list -> Json.list(WHAT, list, topic -> topics.add(Topic.read(topic))))));
-        return new StorageStatus(
-                values.number("nowMillis"),
-                values.number("retentionHours"),
-                values.number("localBytes"),
-                values.number("diskPercent"),
-                values.number("topicCount"),
-                values.number("clockJumpMillis"),
-                tiers.isEmpty() ? null : tiers.get(0),
-                topics);
+        return JSON.decode(WHAT, body, StorageStatus.class);
     }
 }
