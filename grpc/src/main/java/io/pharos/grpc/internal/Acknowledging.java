@@ -110,9 +110,7 @@ final class Acknowledging {
             ForwardMessageToDeadLetterQueueRequest request, Caller caller) {
         String group = Resources.group(request.getGroup());
         Handles.Receipt receipt = take(group, Resources.topic(request.getTopic()), request.getReceiptHandle(), caller);
-        if (caller.sdk().has(Sdk.Bug.GIVES_UP_AFTER_SHUTDOWN)) {
-            requireRunning(caller);
-        }
+        sessions.requireRunning(caller);
         SendBack dead = new SendBack(receipt.physicalOffset(), group, -1, null, null, false, null);
         return call(caller, receipt, new ChangeInvisibleTime(receipt.ack(), Renewals.LEASE_MILLIS, false))
                 .thenCompose(held -> call(caller, receipt, dead))
@@ -121,16 +119,6 @@ final class Acknowledging {
                 .handle((acknowledged, failure) -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
                         .setStatus(Statuses.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
                         .build());
-    }
-
-    /** A running consumer that this broker does not know yet repeats its call, and passes after its next heartbeat. */
-    private void requireRunning(Caller caller) {
-        ClientSession session = sessions.find(caller);
-        if (session == null || !session.isMember()) {
-            throw new ApiException(
-                    Code.PRECONDITION_FAILED,
-                    "this consumer has stopped or has sent no heartbeat, so the message stays in its queue; send a heartbeat, and try again");
-        }
     }
 
     /** A push consumer's application never sees the status, and its SDK has nothing to do about a delivery that has ended. */

@@ -106,6 +106,7 @@ final class ClientSessions {
 
     /** A consumer may hold no more messages than remain for all others. */
     Renewals renewalsOf(Caller caller) {
+        requireRunning(caller);
         ClientSession session = of(caller);
         session.identify(ClientType.PUSH_CONSUMER);
         Renewals own = session.renewals();
@@ -116,6 +117,18 @@ final class ClientSessions {
         }
         requireMemory(RETAINED_PER_RENEWAL, "no further message is renewed");
         return own;
+    }
+
+    /** Refuses a push consumer that has shut down. One that runs repeats its call, and passes after its settings or a heartbeat. */
+    void requireRunning(Caller caller) {
+        if (caller.sdk().has(Sdk.Bug.RECEIVES_AFTER_SHUTDOWN)) {
+            ClientSession session = find(caller);
+            if (session == null || !session.isMember()) {
+                throw new ApiException(
+                        Code.PRECONDITION_FAILED,
+                        "this consumer has stopped, or has sent no heartbeat to this broker yet; send one, and try again");
+            }
+        }
     }
 
     private void requireMemory(int bytes, String refused) {

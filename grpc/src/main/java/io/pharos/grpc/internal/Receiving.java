@@ -72,13 +72,17 @@ final class Receiving {
                     "too many receives are open, or their responses have not been read; read them, or raise PHAROS_HEAP");
         }
         Renewals renewals = request.getAutoRenew() ? sessions.renewalsOf(caller) : null;
-        String attemptId =
-                pops.terms().ordered() || pops.lite() != null ? pops.terms().attemptId() : null;
+        String attemptId = pops.terms().attemptId();
+        // These pops deliver the messages of a lost response again by themselves.
+        boolean repeatsAttempts = pops.terms().ordered() || pops.lite() != null;
+        if (renewals != null && attemptId != null && !repeatsAttempts) {
+            renewals.releaseLost(attemptId);
+        }
         // A lite simple consumer only ever names the first broker of its route.
         boolean namesBroker = pops.lite() == null || request.getAutoRenew();
         TopicReceives.Options options = new TopicReceives.Options(
                 namesBroker ? request.getMessageQueue().getBroker().getName() : "",
-                renewals == null || attemptId == null ? null : renewals.brokerOf(attemptId),
+                renewals == null || attemptId == null || !repeatsAttempts ? null : renewals.brokerOf(attemptId),
                 waitMillis,
                 topicsHeldUp(request, pops),
                 late -> new Delivery(request, caller, late.reply(), late.receiptOf()).finish(0));
@@ -232,7 +236,7 @@ final class Receiving {
                                         ? request.getInvisibleDuration()
                                         : Resources.duration(Renewals.LEASE_MILLIS));
                 if (renewals != null) {
-                    renewals.add(handle, receipts.get(i), attemptId);
+                    renewals.add(handle, receipts.get(i), attemptId, firstCounts);
                 }
                 room -= message.getBody().size();
                 messages.add(message.build());

@@ -33,11 +33,13 @@ final class Renewals {
     private static final class Held {
         final Handles.Receipt receipt;
         final @Nullable String attemptId;
+        final boolean isLarge;
         final long sinceNanos;
         volatile long dueNanos;
         volatile long visibleAt;
 
-        Held(Handles.Receipt receipt, @Nullable String attemptId, long nowNanos) {
+        Held(Handles.Receipt receipt, @Nullable String attemptId, boolean isLarge, long nowNanos) {
+            this.isLarge = isLarge;
             this.attemptId = attemptId;
             this.receipt = receipt;
             visibleAt = receipt.receipt().popTime() + LEASE_MILLIS;
@@ -65,9 +67,14 @@ final class Renewals {
         return held.size();
     }
 
-    /** {@code attemptId} is that of an ordered or lite receive, else null. */
-    void add(String handle, Handles.Receipt receipt, @Nullable String attemptId) {
-        if (held.put(handle, new Held(receipt, attemptId, clock.monotonicNanos())) == null) {
+    /**
+     * Starts to renew a message.
+     *
+     * @param attemptId that of its receive, if it had one
+     * @param isLarge whether the message itself may be the reason that its response is lost
+     */
+    void add(String handle, Handles.Receipt receipt, @Nullable String attemptId, boolean isLarge) {
+        if (held.put(handle, new Held(receipt, attemptId, isLarge, clock.monotonicNanos())) == null) {
             total.incrementAndGet();
         }
     }
@@ -80,6 +87,15 @@ final class Renewals {
                 .map(message -> message.receipt.brokerName())
                 .findAny()
                 .orElse(null);
+    }
+
+    /** An SDK repeats an attempt id only if it got no messages, as when its deadline passed while their response was on its way. */
+    void releaseLost(String attemptId) {
+        held.forEach((handle, message) -> {
+            if (attemptId.equals(message.attemptId) && remove(handle)) {
+                CompletableFuture<?> unused = extend(message, 0, !message.isLarge);
+            }
+        });
     }
 
     boolean remove(String handle) {
@@ -97,20 +113,21 @@ final class Renewals {
                 remove(handle);
             } else if (now - message.dueNanos >= 0) {
                 message.dueNanos = now + RENEW_AFTER_NANOS;
-                CompletableFuture<?> unused = extend(message, LEASE_MILLIS).whenComplete((renewed, failure) -> {
-                    if (Statuses.isRefusal(failure, PopCodes.NO_MESSAGE)) {
-                        remove(handle);
-                    } else if (failure != null) {
-                        message.dueNanos = now + RETRY_AFTER_NANOS;
-                    }
-                });
+                CompletableFuture<?> unused = extend(message, LEASE_MILLIS, false)
+                        .whenComplete((renewed, failure) -> {
+                            if (Statuses.isRefusal(failure, PopCodes.NO_MESSAGE)) {
+                                remove(handle);
+                            } else if (failure != null) {
+                                message.dueNanos = now + RETRY_AFTER_NANOS;
+                            }
+                        });
             }
         });
     }
 
     /** Fails if the consumer has changed the invisible time itself, which it may do through any broker. */
-    private CompletableFuture<?> extend(Held message, long millis) {
-        ChangeInvisibleTime change = new ChangeInvisibleTime(message.receipt.ack(), millis, false);
+    private CompletableFuture<?> extend(Held message, long millis, boolean suspend) {
+        ChangeInvisibleTime change = new ChangeInvisibleTime(message.receipt.ack(), millis, suspend);
         return broker.apply(message.receipt, new RenewLease(change, message.visibleAt))
                 .thenAccept(reply -> {
                     ChangeInvisibleTime.Answer renewed = ChangeInvisibleTime.Answer.from(reply.ext());
@@ -126,7 +143,7 @@ final class Renewals {
     void releaseAll() {
         held.forEach((handle, message) -> {
             if (remove(handle)) {
-                CompletableFuture<?> unused = extend(message, RELEASE_MILLIS);
+                CompletableFuture<?> unused = extend(message, RELEASE_MILLIS, false);
             }
         });
     }

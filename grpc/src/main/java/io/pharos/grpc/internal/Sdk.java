@@ -24,8 +24,8 @@ record Sdk(Language language, String version) {
         BREAKS_ON_LARGE_COMMANDS(Language.NODE_JS, ALL_VERSIONS),
         /** It ignores a retry policy with listed delays, and then gives up a FIFO message at its first failure. */
         IGNORES_LISTED_DELAYS(Language.NODE_JS, ALL_VERSIONS),
-        /** Its ordered push consumer gives up the messages that arrive after its shutdown, without calling the listener. */
-        GIVES_UP_AFTER_SHUTDOWN(Language.NODE_JS, ALL_VERSIONS),
+        /** A push consumer that stops just after its start goes on receiving, and fails each message without its listener. */
+        RECEIVES_AFTER_SHUTDOWN(Language.NODE_JS, ALL_VERSIONS),
         /** It takes the seconds of an exponential retry policy for milliseconds. */
         READS_SECONDS_AS_MILLIS(Language.NODE_JS, "1.0.8"),
         /** It replaces an exponential retry policy by 17 attempts, a second apart, and drops fractions of a second. */

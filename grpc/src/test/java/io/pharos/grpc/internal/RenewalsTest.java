@@ -36,7 +36,8 @@ class RenewalsTest {
 
     @BeforeEach
     void hold() {
-        renewals.add("h", new Handles.Receipt("g", "T", new PopReceipt(0, POP_TIME, 0, 0, 0, "b", 0, 0), 0), null);
+        renewals.add(
+                "h", new Handles.Receipt("g", "T", new PopReceipt(0, POP_TIME, 0, 0, 0, "b", 0, 0), 0), null, false);
     }
 
     private void after(Duration time) {

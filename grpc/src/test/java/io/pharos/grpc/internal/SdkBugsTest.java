@@ -140,7 +140,7 @@ class SdkBugsTest {
     }
 
     @Test
-    void nodeMakesDeadLettersOnlyUntilItsShutdown() {
+    void nodeReceivesAndMakesDeadLettersOnlyUntilItsShutdown() {
         Channel node = connect("node", "HTTP");
         sendOrdered(node, 3);
         HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
@@ -149,6 +149,7 @@ class SdkBugsTest {
                 .build();
         assertStatus(stub(node).heartbeat(heartbeat).getStatus(), Code.OK, "");
         assertStatus(giveUp(node, receive(node, push(LONG))), Code.OK, "");
+        Received late = receive(node, push(LONG));
 
         assertStatus(
                 stub(node)
@@ -156,11 +157,30 @@ class SdkBugsTest {
                         .getStatus(),
                 Code.OK,
                 "");
-        assertStatus(giveUp(node, receive(node, push(LONG))), Code.PRECONDITION_FAILED, "has stopped");
+        assertStatus(giveUp(node, late), Code.PRECONDITION_FAILED, "has stopped");
 
         clock.skip(61_000);
-        assertThat(consume(connect("next", "HTTP"), 2)).containsExactly("m1", "m2");
+        assertStatus(receive(node, push(0)).status(), Code.PRECONDITION_FAILED, "has stopped");
+        Channel next = connect("next", "HTTP");
+        assertStatus(stub(next).heartbeat(heartbeat).getStatus(), Code.OK, "");
+        assertThat(consume(next, 2)).containsExactly("m1", "m2");
         assertThat(deadLetters()).isEqualTo("1");
+    }
+
+    @Test
+    void repeatedAttemptGetsTheMessagesOfItsLostResponseWithoutUsingARetry() {
+        Channel java = connect("java", "JAVA");
+        send(java, message("held"));
+        assertThat(receive(java, push(LONG).setAttemptId("1")).bodies()).containsExactly("held");
+        send(java, message("lost"));
+        assertThat(receive(java, push(LONG).setAttemptId("2")).bodies()).containsExactly("lost");
+
+        Received again = receive(java, push(LONG).setAttemptId("2"));
+
+        assertThat(again.bodies()).containsExactly("lost");
+        assertThat(again.messages().get(0).getSystemProperties().getDeliveryAttempt())
+                .isOne();
+        assertThat(receive(java, push(0).setAttemptId("3")).bodies()).isEmpty();
     }
 
     /** The application of a simple consumer sees the status, so it learns that the message comes again. */
