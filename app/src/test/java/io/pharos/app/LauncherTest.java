@@ -9,6 +9,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,21 @@ class LauncherTest {
         Process process = run(Map.of("SHOW_CHARSET", "1", "LC_ALL", locale, "LC_CTYPE", "", "LANG", ""));
 
         assertThat(process.inputReader().readLine()).isEqualTo("started UTF-8");
+    }
+
+    /** The real JVM gets the launcher's options, and a size of which it warns. */
+    @Test
+    void warningsOfTheJvmGoToStandardError() throws Exception {
+        String line = run(Map.of("SHOW_OPTIONS", "1", "JAVA_OPT", "-Xmn512m"))
+                .inputReader()
+                .readLine();
+        List<String> command =
+                new ArrayList<>(List.of(line.substring(0, line.indexOf(" -cp ")).split(" +", -1)));
+        command.set(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add("-version");
+        Process java = new ProcessBuilder(command).start();
+        assertThat(java.inputReader().lines()).isEmpty();
+        assertThat(java.errorReader().lines()).anyMatch(text -> text.contains("[warning]"));
     }
 
     @Test
