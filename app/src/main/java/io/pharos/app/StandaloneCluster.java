@@ -1,22 +1,33 @@
 package io.pharos.app;
 
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.internal.SecretKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** {@code pharos standalone --replicas}: the process that starts the nodes and serves the console, and one node. */
 final class StandaloneCluster {
+    private static final Duration TURN_TIMEOUT = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 100;
+
     private final NodeLayout layout;
     private final ServerRun run;
     private final CommandLine line;
@@ -72,6 +83,9 @@ final class StandaloneCluster {
         if (nameServer == null) {
             return ServerRun.FAILED;
         }
+        if (exit != null && node > 1 && !Files.exists(brokerConfig.place(BrokerKeys.STORE_PATH_ROOT_DIR))) {
+            awaitPredecessor(node, Objects.requireNonNull(config));
+        }
         Broker broker = run.start(BrokerCommand.SERVER, () -> BrokerCommand.start(brokerConfig));
         if (broker == null) {
             nameServer.close();
@@ -94,6 +108,32 @@ final class StandaloneCluster {
             watcher.start();
         }
         return run.awaitExit();
+    }
+
+    /** The controller numbers replicas as they arrive, so new nodes join in turn to get their own numbers as ids. */
+    private void awaitPredecessor(int node, NameServerConfig servers) throws InterruptedException {
+        try (AdminClient client = new AdminClient(asServer(servers), Clock.system())) {
+            long start = client.clock().monotonicNanos();
+            while (registeredReplicas(client, node) < node - 1
+                    && client.clock().monotonicNanos() - start < TURN_TIMEOUT.toNanos()) {
+                Thread.sleep(POLL_MILLIS);
+            }
+        } catch (IOException | AdminException failure) {
+            line.getErr()
+                    .println("pharos: warning: the replica's id may differ from the node's number: "
+                            + failure.getMessage());
+        }
+    }
+
+    private int registeredReplicas(AdminClient client, int node) {
+
+        return ClusterInfo.decode(client.call(layout.nameServer(node), new GetBrokerClusterInfo())
+                        .body())
+                .brokers()
+                .values()
+                .stream()
+                .mapToInt(group -> group.addresses().size())
+                .sum();
     }
 
     private void awaitEndOfInput() {

@@ -126,6 +126,19 @@ class StandaloneClusterTest {
         assertThat(output(cluster)).contains("(master)", "console http://127.0.0.1:", nameServers);
         assertThat(output(cluster)).contains("gRPC " + address(6), "gRPC " + address(16), "gRPC " + address(26));
         assertThat(nodes).hasSize(3);
+        if (more.length == 0) {
+            try (Inspector inspector = new Inspector(nameServers)) {
+                Pattern.compile("node (\\d) .* broker (\\S+)")
+                        .matcher(output(cluster))
+                        .results()
+                        .forEach(node -> assertThat(inspector
+                                        .broker(node.group(2))
+                                        .runtime()
+                                        .stats()
+                                        .values())
+                                .containsEntry("pharosReplicaId", node.group(1)));
+            }
+        }
         return cluster;
     }
 
