@@ -6,6 +6,7 @@ import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.network.AdvertisedHosts;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
@@ -205,6 +206,7 @@ public final class BrokerConfigReader {
                             .toString());
         }
         S3Keys.applyVariables(settings, environment);
+        warnOfUnreachableHosts();
         Host host = host();
         settings.setDefault(BrokerKeys.STORE_PATH_ROOT_DIR, root().toString());
         settings.setDefault(
@@ -213,6 +215,18 @@ public final class BrokerConfigReader {
                         .resolve("commitlog")
                         .toString());
         return new BrokerConfig(settings.build(BrokerConfigReader::problems), host);
+    }
+
+    /** Only a warning, because Apache RocketMQ accepts the wildcard address, and it works on one machine. */
+    private void warnOfUnreachableHosts() {
+        for (ConfigKey<String> key :
+                List.of(BrokerKeys.BROKER_IP1, ReplicationKeys.BROKER_IP2, BrokerKeys.GRPC_ADVERTISED_HOST)) {
+            String host = settings.get(key);
+            String problem = host.isBlank() ? null : AdvertisedHosts.problem(host);
+            if (problem != null) {
+                settings.remark(key + "=" + Quoted.bounded(host) + " " + problem);
+            }
+        }
     }
 
     /** Returns the address that clients connect to. If it is invalid, records a problem and returns a placeholder. */
@@ -265,7 +279,7 @@ public final class BrokerConfigReader {
                 () -> DelayLevels.parse(config.get(BrokerKeys.MESSAGE_DELAY_LEVEL)),
                 problems);
         for (ConfigKey<String> key : List.of(BrokerKeys.ADVERTISED_ADDRESSES, BrokerKeys.GRPC_ADVERTISED_ADDRESSES)) {
-            checkParses(key, () -> Networks.addresses(config.get(key)), problems);
+            checkParses(key, () -> advertised(config.get(key)), problems);
         }
         checkParses(BrokerKeys.DELETE_WHEN, () -> LiveSettings.of(config), problems);
         checkParses(BrokerKeys.MAX_INDEX_NUM, () -> BrokerConfig.keyIndex(config), problems);
@@ -276,6 +290,12 @@ public final class BrokerConfigReader {
                             + " are several directories; messages are kept in one only, and those elsewhere would not be found");
         }
         return problems;
+    }
+
+    private static Map<String, String> advertised(String list) {
+        Map<String, String> addresses = Networks.addresses(list);
+        addresses.values().forEach(AdvertisedHosts::requireAddress);
+        return addresses;
     }
 
     private static void checkParses(ConfigKey<?> key, Supplier<?> parser, List<String> problems) {

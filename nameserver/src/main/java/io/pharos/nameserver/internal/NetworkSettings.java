@@ -1,6 +1,7 @@
 package io.pharos.nameserver.internal;
 
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.network.AdvertisedHosts;
 import io.pharos.protocol.internal.network.Networks;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,7 +48,7 @@ public record NetworkSettings(Map<Integer, String> networksByPort, Map<String, M
                         "[" + Quoted.bounded(key) + "] must be NETWORK/HOST:PORT, with a network of networkListeners");
             }
             Networks.requireAddress(parts[1]);
-            Networks.requireAddress(alias);
+            AdvertisedHosts.requireAddress(alias);
             aliases.computeIfAbsent(parts[0], network -> new TreeMap<>()).put(parts[1], alias);
         });
         return Map.copyOf(aliases);
