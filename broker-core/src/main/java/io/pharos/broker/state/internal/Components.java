@@ -6,6 +6,7 @@ import io.pharos.protocol.message.MessageRecord;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,8 +38,8 @@ final class Components {
     /** Called when a restart should not have to replay the latest records. */
     volatile Runnable onSnapshotDue = () -> {};
 
-    /** The log before this offset is a copy of an Apache RocketMQ master's. */
-    volatile long apacheLogEnd;
+    /** Whether the record at an offset was copied from an Apache RocketMQ master. */
+    volatile LongPredicate isFromApache = offset -> false;
 
     final GroupLevel level = new GroupLevel(this::levelChanged);
 
@@ -127,9 +128,7 @@ final class Components {
                 }
                 if (offset >= slot.from) {
                     slot.dirty = true;
-                    if (offset < apacheLogEnd && slot.component.endsWithHandBack()) {
-                        onSnapshotDue.run();
-                    } else {
+                    if (!(slot.component.endsWithHandBack() && isFromApache.test(offset))) {
                         slot.component.apply(state.change(), offset);
                     }
                 } else if (isNew) {

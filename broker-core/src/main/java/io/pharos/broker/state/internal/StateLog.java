@@ -46,6 +46,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
     private final Components components = new Components();
 
     private final Snapshots snapshots;
+    private final ApacheLogEnd apacheLogEnd;
     private volatile long applied;
 
     /** Every record before this offset is read. After it, only the ranges are. */
@@ -65,6 +66,8 @@ public final class StateLog implements StateWriter, AutoCloseable {
         snapshots = new Snapshots(
                 components, log, directory, files, clock, this::catchUp, offset -> applied = Math.min(applied, offset));
         components.onSnapshotDue = snapshots::writeSoon;
+        apacheLogEnd = new ApacheLogEnd(directory.resolveSibling("apache-log-end"), files);
+        components.isFromApache = apacheLogEnd::covers;
         log.pin(snapshots::replayFrom);
     }
 
@@ -101,6 +104,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
     public void start() throws IOException {
         components.lock.lock();
         try {
+            apacheLogEnd.load(log.end());
             applied = snapshots.restore();
             catchUp();
         } finally {
@@ -123,8 +127,12 @@ public final class StateLog implements StateWriter, AutoCloseable {
     }
 
     /** Sets where the next records come from; see {@link StateComponent#endsWithHandBack}. */
-    public void setMasterIsApache(boolean isApache) {
-        components.apacheLogEnd = isApache ? Long.MAX_VALUE : Math.min(components.apacheLogEnd, log.end());
+    public void setMasterIsApache(boolean isApache) throws IOException {
+        if (isApache) {
+            apacheLogEnd.follow();
+        } else {
+            apacheLogEnd.stopFollowing(log.end());
+        }
     }
 
     /** The broker is a slave from now on. The log must be fenced. */
@@ -153,6 +161,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** Resumes at the log's end if a snapshot or a truncation has left the state after it; false if not. */
     public boolean rewind() throws IOException {
+        apacheLogEnd.truncated(log.end());
         boolean moved;
         components.lock.lock();
         try {

@@ -54,6 +54,11 @@ public final class Creators implements EncodedComponent {
     }
 
     @Override
+    public boolean endsWithHandBack() {
+        return true;
+    }
+
+    @Override
     public String name() {
         return "creators";
     }

@@ -65,6 +65,11 @@ abstract sealed class QuotaState implements EncodedComponent {
         }
     }
 
+    @Override
+    public boolean endsWithHandBack() {
+        return true;
+    }
+
     /** The quotas of a kind by name, as a live, thread-safe view. */
     Map<String, Quota> of(QuotaSubject.Kind kind) {
         return Objects.requireNonNull(quotas.get(kind));

@@ -10,8 +10,8 @@ public interface SlaveState {
     /** Keeps the messages from an offset on, which a promoted region lacks. The log's last record is of this epoch. */
     default void saveTail(long epoch, long from) throws IOException {}
 
-    /** Sets whether the next records come from an Apache RocketMQ master. Does not block. */
-    default void setMasterIsApache(boolean isApache) {}
+    /** Sets whether the next records come from an Apache RocketMQ master. */
+    default void setMasterIsApache(boolean isApache) throws IOException {}
 
     /** Whether the state may differ from what the log says, so that it must be copied. Does not block. */
     boolean isStale();

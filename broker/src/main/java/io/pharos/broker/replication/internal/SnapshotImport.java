@@ -69,7 +69,7 @@ public final class SnapshotImport implements SlaveState {
     }
 
     @Override
-    public void setMasterIsApache(boolean isApache) {
+    public void setMasterIsApache(boolean isApache) throws IOException {
         state.setMasterIsApache(isApache);
     }
 

@@ -90,6 +90,11 @@ public final class RetentionTable implements EncodedComponent {
     }
 
     @Override
+    public boolean endsWithHandBack() {
+        return true;
+    }
+
+    @Override
     public String name() {
         return "retention";
     }
