@@ -257,7 +257,7 @@ class AccessCommandsTest {
 
         assertThat(cluster.fails("broker add b" + as("servers"))).contains("b was not opened", "cluster: shop;");
         cluster.ok("user delete shop --broker b --yes" + as("servers"));
-        cluster.ok("broker add b" + as("servers"));
+        cluster.ok("broker add b" + as("rotated"));
 
         assertThat(cluster.fails("user list --broker b" + as("admin"))).contains("check signature failed");
         assertThat(cluster.ok("user list --broker b" + as("rotated"))).contains("shop");

@@ -15,6 +15,10 @@ import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
+import io.pharos.protocol.namesrv.GetBrokerMemberGroup;
+import io.pharos.protocol.route.BrokerMemberGroup;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -31,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** A name server and the brokers of one group in this JVM, each with a port and a directory by its number. */
 final class GroupRig implements AutoCloseable {
@@ -129,6 +134,31 @@ final class GroupRig implements AutoCloseable {
 
     void wipe(int number) throws IOException {
         Files.move(directory(number), Files.createTempDirectory(folder, "wiped").resolve("store"));
+    }
+
+    /** Copies a stopped broker's directory. */
+    void copy(int from, int to) throws IOException {
+        try (Stream<Path> files = Files.walk(directory(from))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory(to).resolve(directory(from).relativize(file)));
+            }
+        }
+    }
+
+    BrokerRoster roster() {
+        return BrokerRoster.decode(
+                rig.asking(nameServerAddress(), new GetBrokerRoster()).join().body());
+    }
+
+    /** Waits until the name server has a broker as the master of its group. */
+    Broker registered(Broker master) {
+        await().untilAsserted(() -> assertThat(BrokerMemberGroup.decode(rig.asking(
+                                        nameServerAddress(), new GetBrokerMemberGroup("DefaultCluster", master.name()))
+                                .join()
+                                .body())
+                        .addresses())
+                .containsEntry(0L, master.address()));
+        return master;
     }
 
     /** Deletes a topic's queues in a stopped broker as Apache RocketMQ does, which keeps no list of queues or deletions. */

@@ -170,6 +170,10 @@ public final class AccessControl implements AccessGuard {
 
     /** Records a denial, and returns the exception to throw. */
     RequestFailed refuse(Denial denial, Connection connection) {
+        String withheld = accounts.withheld();
+        if (withheld != null && !denial.user().isEmpty() && accounts.find(denial.user()) == null) {
+            return new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, withheld);
+        }
         if (!denial.user().isEmpty()
                 && replica.orElse(NewReplica.NEVER).isEmpty()
                 && accounts.find(denial.user()) == null) {

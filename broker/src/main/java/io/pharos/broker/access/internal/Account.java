@@ -28,6 +28,8 @@ record Account(
         @Nullable Credential previous,
         long previousUntil,
         Rights rights) {
+    private static final String CREDENTIALS = "credentials";
+
     /** What an account may do besides what its entries allow. */
     enum Kind {
         NORMAL,
@@ -50,7 +52,7 @@ record Account(
         return new Account(
                 credential.accessKey(),
                 kind,
-                "credentials",
+                CREDENTIALS,
                 !planes.isEmpty(),
                 credential,
                 entry.other(),
@@ -69,6 +71,11 @@ record Account(
                 null,
                 0,
                 new Rights(plain.entries()));
+    }
+
+    /** Whether a source is that of credentials or ACL 1.0 accounts, which are no users. */
+    static boolean isInFile(String source) {
+        return source.equals(CREDENTIALS) || source.equals(AccessKeys.PLAIN_ACL.name());
     }
 
     boolean isSuper() {

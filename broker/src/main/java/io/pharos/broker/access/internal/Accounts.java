@@ -8,10 +8,12 @@ import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.Settings;
 import io.pharos.server.config.internal.SecretKeys;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +31,10 @@ final class Accounts {
     /** They can sign from the start, and are stored once the group accepts changes. */
     private final Map<String, UserTable.Row> configured = new TreeMap<>();
 
+    /** What a new store starts with in place of the configured users; null for these themselves. */
+    private volatile @Nullable Map<String, UserTable.Row> fromCluster;
+
+    private volatile @Nullable String withheld;
     private volatile Map<String, Account> plain = Map.of();
 
     /** {@code migrated} are the accounts of ACL 1.0 files that become users. */
@@ -60,6 +66,56 @@ final class Accounts {
                         details.user(), Objects.requireNonNull(details.user().password()))
                 .plus(details.entries());
         configured.putIfAbsent(user.name(), new UserTable.Row(user, user.toAccount(source.name(), keyFile), false));
+    }
+
+    /** Keeps the configured users from signing and from being stored, for a reason; null ends that. */
+    void withhold(@Nullable String reason) {
+        withheld = reason;
+    }
+
+    /** Why the configured users do not apply; null if they do, or are stored. */
+    @Nullable
+    String withheld() {
+        return withheld != null && lacksConfigured() ? withheld : null;
+    }
+
+    boolean lacksConfigured() {
+        return configured.keySet().stream().anyMatch(name -> table.find(name) == null);
+    }
+
+    /** Replaces the configured users. One that the cluster lacks is stored as disabled, or the next startup would create it. */
+    void startWith(List<StoredUser> users) {
+        Map<String, UserTable.Row> rows = new LinkedHashMap<>();
+        Stream<StoredUser> disabled = configured.keySet().stream()
+                .map(name -> newUser(
+                        new UserInfo(name, null, false, false),
+                        UUID.randomUUID().toString()));
+        Stream.concat(disabled, users.stream())
+                .forEach(user -> rows.put(
+                        user.name(),
+                        new UserTable.Row(user, user.toAccount(AccessKeys.FIRST_USER.name(), keyFile), false)));
+        fromCluster = rows;
+        withheld = null;
+    }
+
+    /** Once the table has users, it alone says whether another super user still exists. */
+    private void dropCopiedSuperUsers() {
+        Map<String, UserTable.Row> copied = fromCluster;
+        if (copied != null && copied.size() > configured.size() && !table.rows().isEmpty()) {
+            Map<String, UserTable.Row> rest = new LinkedHashMap<>(copied);
+            rest.keySet().retainAll(configured.keySet());
+            fromCluster = rest;
+        }
+    }
+
+    /** Whether users from the cluster wait to be stored. */
+    boolean hasUnstoredCopies() {
+        return fromCluster != null && table.rows().isEmpty();
+    }
+
+    private Map<String, UserTable.Row> initial() {
+        dropCopiedSuperUsers();
+        return withheld != null ? Map.of() : Objects.requireNonNullElse(fromCluster, configured);
     }
 
     StoredUser newUser(UserInfo user, String secret) {
@@ -105,7 +161,7 @@ final class Accounts {
     /** A user that requests can change. */
     UserTable.@Nullable Row user(String name) {
         UserTable.Row stored = table.find(name);
-        return stored == null ? configured.get(name) : stored;
+        return stored == null ? initial().get(name) : stored;
     }
 
     /** The users that requests can change, in no order. */
@@ -114,13 +170,13 @@ final class Accounts {
     }
 
     Stream<UserTable.Row> unstored() {
-        return configured.values().stream().filter(row -> table.find(row.user().name()) == null);
+        return initial().values().stream().filter(row -> table.find(row.user().name()) == null);
     }
 
     /** A user as the configuration creates it; null if it creates none of that name. */
     @Nullable
     StoredUser configured(String name) {
-        UserTable.Row row = configured.get(name);
+        UserTable.Row row = initial().get(name);
         return row == null ? null : row.user();
     }
 

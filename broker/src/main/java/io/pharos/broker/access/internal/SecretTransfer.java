@@ -4,6 +4,7 @@ import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.server.access.Credentials;
 import io.pharos.server.access.Plane;
 import java.util.ArrayList;
@@ -59,8 +60,23 @@ final class SecretTransfer {
         return text;
     }
 
+    /** A user with a password or with sealed secrets, as this broker stores it. */
+    StoredUser open(UserDetails details) {
+        String name = details.name();
+        List<String> secrets = details.sealedSecrets() == null
+                ? List.of(UserChanges.checkedSecret(details.user().password()))
+                : open(name, details.sealedSecrets());
+        StoredUser first = accounts.newUser(details.user(), secrets.get(0)).plus(details.entries());
+        return secrets.size() == 1
+                ? first
+                : first.withSecrets(
+                        first.secret(),
+                        accounts.seal(name, UserChanges.checkedSecret(secrets.get(1))),
+                        details.previousSecretUntil());
+    }
+
     /** The secret, and the previous one if there is one. */
-    List<String> open(String user, String sealed) {
+    private List<String> open(String user, String sealed) {
         String[] parts = sealed.split(SEPARATOR, 3);
         String key = parts[parts.length - 1];
         Credentials.Entry server = accounts.credentials().find(key);

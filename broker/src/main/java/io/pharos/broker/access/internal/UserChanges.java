@@ -73,6 +73,9 @@ final class UserChanges {
             String name,
             Exchange exchange,
             Function<@Nullable StoredUser, @Nullable StoredUser> update) {
+        if (accounts.hasUnstoredCopies()) {
+            storeConfigured();
+        }
         log.requireSettled();
         UserTable.Row row = accounts.user(name);
         StoredUser before = row == null ? null : row.user();

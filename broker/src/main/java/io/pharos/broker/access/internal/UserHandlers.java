@@ -152,13 +152,7 @@ final class UserHandlers {
     private Reply add(AddUser request, Exchange exchange) {
         UserDetails details = request.details();
         String name = details.name();
-        List<String> secrets = details.sealedSecrets() == null
-                ? List.of(UserChanges.checkedSecret(details.user().password()))
-                : transfer.open(name, details.sealedSecrets());
-        StoredUser first = accounts.newUser(details.user(), secrets.get(0)).plus(details.entries());
-        StoredUser user = secrets.size() == 1
-                ? first
-                : first.withSecrets(first.secret(), seal(name, secrets.get(1)), details.previousSecretUntil());
+        StoredUser user = transfer.open(details);
         AtomicReference<ExtFields> outcome = new AtomicReference<>(ExtFields.EMPTY);
         changes.change("user created", name, exchange, before -> {
             if (before == null) {

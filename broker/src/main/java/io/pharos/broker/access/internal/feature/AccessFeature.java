@@ -1,6 +1,7 @@
 package io.pharos.broker.access.internal.feature;
 
 import io.pharos.broker.access.internal.AccessControl;
+import io.pharos.broker.access.internal.FirstUsers;
 import io.pharos.broker.access.internal.RequestChecks;
 import io.pharos.broker.access.internal.UserService;
 import io.pharos.broker.config.internal.AccessKeys;
@@ -58,6 +59,7 @@ public final class AccessFeature implements Feature {
     private final StorageFeature storage;
     private final AccessControl access;
     private final UserService users;
+    private final FirstUsers firstUsers;
     private final RequestChecks checks;
     private final Map<Integer, RequestDescriptor<?>> descriptors = new ConcurrentHashMap<>();
     private final AtomicBoolean storing = new AtomicBoolean();
@@ -69,6 +71,7 @@ public final class AccessFeature implements Feature {
         this.storage = storage;
         this.access = access;
         users = new UserService(access, setup, storage.state(), context.memory(), context.clock());
+        firstUsers = new FirstUsers(access, setup, context);
         checks = new RequestChecks(access, context.config().get(), storage.store(), lookups);
     }
 
@@ -111,6 +114,7 @@ public final class AccessFeature implements Feature {
         AccessKeys.remarks(context.config().get()).forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
         if (access.isEnabled()) {
             warnOfApacheUsers();
+            broker.onRecover(() -> firstUsers.start(storage.store().logEnd() == 0));
             broker.onStart(this::warnOfHiddenUsers);
             broker.authentication((descriptor, plane) -> {
                 descriptors.put(descriptor.spec().code(), descriptor);
@@ -145,13 +149,24 @@ public final class AccessFeature implements Feature {
 
     private void refresh(Executor admin) {
         access.refresh();
-        if (storage.role().isMaster() && users.hasUnstoredConfiguration() && !storing.getAndSet(true)) {
+        if ((firstUsers.isPending() || mustStore()) && !storing.getAndSet(true)) {
             try {
-                CompletableFuture<Void> unused = CompletableFuture.runAsync(users::storeConfigured, admin)
+                CompletableFuture<Void> unused = CompletableFuture.runAsync(this::storeUsers, admin)
                         .whenComplete((done, failure) -> storing.set(false));
             } catch (RejectedExecutionException busy) {
                 storing.set(false);
             }
+        }
+    }
+
+    private boolean mustStore() {
+        return storage.role().isMaster() && users.hasUnstoredConfiguration();
+    }
+
+    private void storeUsers() {
+        firstUsers.refresh();
+        if (mustStore()) {
+            users.storeConfigured();
         }
     }
 
