@@ -35,6 +35,7 @@ import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replica.internal.feature.MigrationFeature;
 import io.pharos.broker.replica.internal.feature.ReplicationFeature;
+import io.pharos.broker.replica.internal.feature.StoreChangeFeature;
 import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.replication.internal.Promotion;
 import io.pharos.broker.retention.internal.Purger;
@@ -142,7 +143,6 @@ final class BrokerFeatures {
         var nameServers = features.add(
                         new RegistrationFeature(context, store, state.topics, access, threads.registration()))
                 .nameServers();
-        nameServers.onStoreReplaced(state.offsets.table().replicated()::storeReplaced);
         var clients = features.add(new ClientsFeature(
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
         var queues = new GroupQueues(store, state.dropped);
@@ -296,6 +296,7 @@ final class BrokerFeatures {
                 access,
                 threads.replication()));
         replication.unfitWhile(features.feature(AccessFeature.class)::problem);
+        features.add(new StoreChangeFeature(context, replication, state.tier));
         features.add(new MigrationFeature(replication, promotion));
         features.add(new QuotaFeature(context, storage, state.topics, state.groups, frontEnds));
         features.add(new SettingsFeature(context, storage.state(), consumers.nameServers, replication));

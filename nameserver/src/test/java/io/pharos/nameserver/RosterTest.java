@@ -17,6 +17,7 @@ import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.RosterEntry.LostStore;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
+import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
@@ -59,7 +60,7 @@ public class RosterTest {
     }
 
     private static Registrant broker(String name, long id, String address, String store) {
-        return new Registrant(new BrokerIdentity("c", name, id, address), store, false);
+        return new Registrant(new BrokerIdentity("c", name, id, address), StoreClaim.of(store), false);
     }
 
     private static void unregister(NameServerRig rig) throws Exception {
@@ -233,7 +234,7 @@ public class RosterTest {
                 broker("a", 1, "y:1", "slave"),
                 broker("a", 1, "y:1", "emptied slave"),
                 broker("a", 0, "y:1", "emptied slave"),
-                new Registrant(new BrokerIdentity("c", "a", 0, "z:1"), "elected", true))) {
+                new Registrant(new BrokerIdentity("c", "a", 0, "z:1"), StoreClaim.of("elected"), true))) {
             roster.registered(harmless, true);
             assertThat(roster.groups().get(0).lostStore()).as("%s", harmless).isNull();
         }
@@ -348,7 +349,9 @@ public class RosterTest {
                             new TreeMap<>(Map.of(0L, "00000000000000aa", 1L, "00000000000000bb")),
                             new LostStore("00000000000000cc", "a:3"),
                             0,
-                            false));
+                            false,
+                            null,
+                            null));
             assertThat(roster.encode()).isEqualTo(bytes);
         }
     }
@@ -363,8 +366,8 @@ public class RosterTest {
         BrokerRoster roster = BrokerRoster.decode(ByteBuffer.wrap(bytes));
 
         assertThat(roster.groups())
-                .containsExactly(
-                        new RosterEntry("a", "c", State.MEMBER, 7, new TreeMap<>(), new TreeMap<>(), null, 5, true));
+                .containsExactly(new RosterEntry(
+                        "a", "c", State.MEMBER, 7, new TreeMap<>(), new TreeMap<>(), null, 5, true, null, null));
         assertThat(roster.encode()).isEqualTo(bytes);
     }
 }

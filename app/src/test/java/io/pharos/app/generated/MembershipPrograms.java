@@ -3,6 +3,8 @@ package io.pharos.app.generated;
 import static io.pharos.app.generated.cluster.Topology.TWO_GROUPS;
 
 import io.pharos.app.generated.client.Clients;
+import io.pharos.app.generated.cluster.Settings;
+import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
@@ -20,10 +22,13 @@ import io.pharos.app.generated.step.PullSteps.Fail;
 import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.StoreSteps;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Regression cases in which a broker group joins, or is down. */
@@ -86,6 +91,21 @@ final class MembershipPrograms {
                     new Resend(GROUP),
                     new Pop(GROUP, QUEUE, false, 1, false),
                     new AddBroker("b")),
+            "a store keeps its messages and its secrets through a rename, a clone and a missing disk",
+            new Program(
+                    Topology.SINGLE,
+                    Stream.of(Program.SMALL_FILES, Settings.USERS)
+                            .flatMap(settings -> settings.entrySet().stream())
+                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
+                    List.of(
+                            CREATE_TOPIC,
+                            PUSH,
+                            new SendSingly(QUEUE, 6),
+                            new StoreSteps.RenameStore("a"),
+                            new StoreSteps.CloneStore("a"),
+                            new StoreSteps.StartWithoutDisk(GROUP, QUEUE, 4),
+                            new StoreSteps.StartWithoutDisk(GROUP, QUEUE, 1),
+                            new StoreSteps.StartWithRevokedSecret())),
             "an extended topic keeps its settings",
             program(PUSH, new StartBroker("b"), new ExtendTopic(TOPIC, false)));
 

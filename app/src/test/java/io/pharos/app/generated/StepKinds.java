@@ -60,6 +60,7 @@ import io.pharos.app.generated.step.RepairSteps.Skip;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.Step.Reading;
 import io.pharos.app.generated.step.Step.Sending;
+import io.pharos.app.generated.step.StoreSteps;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
@@ -125,6 +126,7 @@ final class StepKinds {
                     operators(),
                     repairs(),
                     machines(),
+                    stores(),
                     membership(),
                     views(),
                     FeatureKinds.ALL)
@@ -362,6 +364,28 @@ final class StepKinds {
                         .needs(Reading.class)
                         .showsIn(Sending.class, Reading.class, Reading.class)
                         .only(Topology.SINGLE, Topology.ELECTED, Topology.TWO_REGIONS));
+    }
+
+    private static List<StepKind> stores() {
+        return Stream.of(
+                        kind(StoreSteps.RenameStore.class, 1, dice -> new StoreSteps.RenameStore(dice.broker()))
+                                .of(RESTARTS),
+                        kind(StoreSteps.CloneStore.class, 1, dice -> new StoreSteps.CloneStore(dice.broker()))
+                                .of(RESTARTS),
+                        kind(
+                                        StoreSteps.StartWithoutDisk.class,
+                                        1,
+                                        dice -> new StoreSteps.StartWithoutDisk(
+                                                dice.group(), dice.queue(), dice.oneOf(0, 1, 4)))
+                                .of(LOSSES)
+                                .needs(Sending.class),
+                        kind(
+                                        StoreSteps.StartWithRevokedSecret.class,
+                                        1,
+                                        dice -> new StoreSteps.StartWithRevokedSecret())
+                                .of(Feature.USERS))
+                .map(kind -> kind.showsIn(Reading.class).only(Topology.SINGLE, Topology.TWO_GROUPS))
+                .toList();
     }
 
     private static List<StepKind> membership() {

@@ -16,6 +16,7 @@ import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.position.internal.StaleCommits;
 import io.pharos.broker.position.internal.Starts;
+import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
@@ -24,7 +25,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -251,10 +252,29 @@ final class GroupPositions implements Positions {
 
     /** Starts a new generation of all queues at a log offset. */
     Break addBreak(Break.Cause cause, long logOffset) {
-        Break event = new Break(
-                Long.toHexString(ThreadLocalRandom.current().nextLong()), cause, logOffset, clock.wallMillis());
+        return addBreak(Break.newGeneration(), cause, logOffset);
+    }
+
+    Break addBreak(String generation, Break.Cause cause, long logOffset) {
+        Break event = new Break(generation, cause, logOffset, clock.wallMillis());
         generations.history().add(event, null);
         return event;
+    }
+
+    boolean hasGeneration(String generation) {
+        return generations.history().contains(generation);
+    }
+
+    /** Moves all offsets back to earlier ones. A queue that had none is read from its start. */
+    void rewindTo(ConsumerOffsets earlier) {
+        table.forEach((key, progress) -> progress.offsets().forEach((queueId, offset) -> {
+            Map<Integer, Long> queues = earlier.offsets().get(key.key());
+            long target = queues == null ? 0 : queues.getOrDefault(queueId, 0L);
+            if (offset > target) {
+                progress.update(queueId, now -> now.withOffset(target));
+                offsets.changed(key);
+            }
+        }));
     }
 
     void topicDeleted(String topic, long logOffset) {

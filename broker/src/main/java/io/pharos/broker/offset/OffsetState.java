@@ -90,6 +90,12 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
     /** The break with which this master has started an empty store, until it is known to replace another one. */
     private final AtomicReference<@Nullable Break> newStore = new AtomicReference<>();
 
+    /** A change of store that a name server has reported before this master started. Guarded by {@link #newStore}. */
+    private @Nullable String dueStoreChange;
+
+    /** The offsets from before this master served without a name server's response. Guarded by {@link #newStore}. */
+    private @Nullable ConsumerOffsets beforeVerification;
+
     /** The break with which the next master starts, if any. */
     private volatile Supplier<Optional<Cause>> nextBreak = () -> Optional.of(causeAtStartup());
 
@@ -132,7 +138,10 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
             // An empty log stays empty. Its break goes with the first commits.
             isHistoryDue = cause != Cause.NEW_STORE;
         });
-        master = true;
+        synchronized (newStore) {
+            master = true;
+            recordStoreChange();
+        }
         hasLed = true;
         isMarkDue = true;
         if (!rewound.isEmpty()) {
@@ -146,13 +155,44 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
     }
 
     @Override
-    public void storeReplaced() {
-        Break start = newStore.getAndSet(null);
-        if (start != null) {
-            addBreak(Cause.LOSS, start.logOffset());
-            log.setIntact(false);
-            isMarkDue = true;
+    public void storeUnverified() {
+        synchronized (newStore) {
+            beforeVerification = table.collect(DataVersion.NONE);
         }
+    }
+
+    @Override
+    public void storeVerified(@Nullable String change, boolean replaces) {
+        synchronized (newStore) {
+            if (change != null) {
+                dueStoreChange = change;
+            } else if (replaces && newStore.get() != null) {
+                dueStoreChange = Break.newGeneration();
+            }
+            if (master) {
+                recordStoreChange();
+            }
+            beforeVerification = null;
+        }
+    }
+
+    private void recordStoreChange() {
+        String change = dueStoreChange;
+        dueStoreChange = null;
+        if (change == null || positions.hasGeneration(change)) {
+            return;
+        }
+        boolean isNew = newStore.getAndSet(null) != null;
+        unloggedHistory.add(
+                HistoryFormat.line(positions.addBreak(change, isNew ? Cause.LOSS : Cause.OTHER_STORE, 0), null));
+        if (!isNew) {
+            isHistoryDue = true;
+        }
+        if (beforeVerification != null) {
+            positions.rewindTo(beforeVerification);
+        }
+        log.setIntact(false);
+        isMarkDue = true;
     }
 
     private Break addBreak(Cause cause, long logOffset) {
@@ -165,7 +205,10 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
     public void stop() {
         master = false;
         isMarkDue = false;
-        newStore.set(null);
+        synchronized (newStore) {
+            newStore.set(null);
+            beforeVerification = null;
+        }
         isHistoryDue = false;
         unloggedHistory.clear();
         onApply.clear();

@@ -8,7 +8,6 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
-import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.QueryDataVersion;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.UnregisterBroker;
@@ -251,14 +250,13 @@ final class NameServerLink {
 
     private void send(EncodedRegistration registration, int piece) {
         EncodedRegistration.Body body = registration.bodies().get(piece);
-        call(request(body), context.settings().registrationTimeout(), response -> {
+        long brokerId = context.profile().get().brokerId();
+        call(request(body, brokerId), context.settings().registrationTimeout(), response -> {
+            context.responses().accept(response, brokerId);
             if (response.code() != ResponseCode.SUCCESS) {
                 registering = false;
                 backOff("the registration was refused with code " + response.code() + ": " + response.remark());
                 return;
-            }
-            if (response.ext().get(StoreId.REPLACES) != null) {
-                context.onStoreReplaced().run();
             }
             if (unregistration != null) {
                 registering = false;
@@ -272,24 +270,21 @@ final class NameServerLink {
         });
     }
 
-    private Request request(EncodedRegistration.Body body) {
+    private Request request(EncodedRegistration.Body body, long brokerId) {
         BrokerIdentity self = context.self();
         Request request = new RegisterBroker(
                 self.name(),
                 self.address(),
                 self.cluster(),
                 context.profile().get().haAddress(),
-                context.profile().get().brokerId(),
+                brokerId,
                 null,
                 false,
                 body.compressed(),
                 body.crc32(),
                 context.profile().get().zone(),
                 body.bytes().duplicate());
-        String store = context.storeId().get();
-        if (!store.isEmpty()) {
-            request = Networks.withField(request, StoreId.FIELD, store);
-        }
+        request = Networks.withFields(request, context.fields().get());
         String networks = context.networks().get();
         return networks.isBlank() ? request : Networks.withField(request, Networks.ADDRESSES, networks);
     }

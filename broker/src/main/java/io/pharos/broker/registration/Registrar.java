@@ -3,6 +3,10 @@ package io.pharos.broker.registration;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerIdentity;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.roster.StoreClaim;
+import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
@@ -20,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -77,8 +82,8 @@ public final class Registrar {
 
     private volatile RegistrationProfile profile;
     private volatile String networks = "";
-    private volatile String storeId = "";
-    private volatile Runnable onStoreReplaced = () -> {};
+    private volatile Supplier<ExtFields> fields = () -> ExtFields.EMPTY;
+    private volatile ObjLongConsumer<Command> onResponse = (response, brokerId) -> {};
     private Scheduler.@Nullable Cancellation discovering;
     private boolean flushScheduled;
     private boolean unregistering;
@@ -106,8 +111,8 @@ public final class Registrar {
         this.context = new LinkContext(
                 () -> profile,
                 () -> networks,
-                () -> storeId,
-                () -> onStoreReplaced.run(),
+                () -> fields.get(),
+                (response, brokerId) -> onResponse.accept(response, brokerId),
                 encoder,
                 orderTopics,
                 tools.connector,
@@ -183,8 +188,21 @@ public final class Registrar {
      * @param onReplaced runs whenever a name server says that the group had another store before; must not block
      */
     public void identifyStore(String id, Runnable onReplaced) {
-        storeId = id;
-        onStoreReplaced = onReplaced;
+        describeStore(StoreClaim.of(id)::toExt, (response, brokerId) -> {
+            if (response.ext().get(StoreId.REPLACES) != null) {
+                onReplaced.run();
+            }
+        });
+    }
+
+    /**
+     * Sets the header fields that describe the store, in place of {@link #identifyStore}. Call it before the start.
+     *
+     * @param responses receives the response to each registration, also a refusal, with the registered broker id; must not block
+     */
+    public void describeStore(Supplier<ExtFields> description, ObjLongConsumer<Command> responses) {
+        fields = description;
+        onResponse = responses;
     }
 
     /**

@@ -38,6 +38,7 @@ public final class Elector {
     private final Clock clock;
     private final Function<String, CompletableFuture<Boolean>> refusesConnections;
     private final Map<String, GroupLeader> groups = new TreeMap<>();
+    private final GroupRenames renames;
     private boolean leader;
     private long leaderSinceNanos;
     private long tickNanos;
@@ -66,6 +67,7 @@ public final class Elector {
         this.loop = loop;
         this.clock = clock;
         this.refusesConnections = refusesConnections;
+        renames = new GroupRenames(store, this::groupOf, loop, clock);
     }
 
     /** Sets whether this controller leads, with all earlier decisions applied. */
@@ -121,6 +123,7 @@ public final class Elector {
         if (problem != null) {
             throw new RequestFailed(ResponseCode.INVALID_PARAMETER, "heartbeat refused: " + problem);
         }
+        renames.check(identity);
         return groupOf(identity.group()).heartbeat(heartbeat, connectionId);
     }
 

@@ -39,6 +39,22 @@ final class Transitions {
                 List.of(newMember(1, identity, featureLevel)));
     }
 
+    /** A stopped group under the name that one of its replicas has now. */
+    static GroupState rename(GroupState group, Identity identity, long nowMillis) {
+        GroupState deposed = group.withMaster(GroupState.NO_MASTER, group.members());
+        return new GroupState(
+                identity.cluster(),
+                identity.group(),
+                nowMillis,
+                1,
+                GroupState.NO_MASTER,
+                deposed.masterEpoch(),
+                deposed.setEpoch(),
+                group.minInSync(),
+                group.members(),
+                group.featureLevel());
+    }
+
     private static Member newMember(long id, Identity identity, int featureLevel) {
         return new Member(id, identity.token(), identity.address(), identity.incarnation(), false, false, featureLevel);
     }

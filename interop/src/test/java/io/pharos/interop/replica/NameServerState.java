@@ -47,6 +47,8 @@ final class NameServerState {
                     .singleElement()
                     .satisfies(group -> {
                         assertThat(group.state()).isEqualTo(RosterEntry.State.MEMBER);
+                        assertThat(group.master().id()).isEqualTo(group.stores().get(0L));
+                        assertThat(group.master().origin()).isPositive();
                         // A replica of another region can remain under an id that no machine has now.
                         assertThat(group.replicas()).containsAllEntriesOf(registered);
                     });

@@ -15,6 +15,9 @@ import io.pharos.interop.peer.Release;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.suite.internal.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -85,6 +88,30 @@ class PositionsInteropTest {
 
         awaitBodies("second", missed);
         assertThat(bodies("second")).noneMatch(body -> body.startsWith("old"));
+    }
+
+    @Test
+    void runningConsumersReceiveTheWaitingMessagesOfADiskThatReturns() throws IOException {
+        List<String> waiting = send("waiting", 100, null);
+        Path store = broker.child().directory().resolve("store");
+        broker.child().terminate();
+        Path disk = Files.move(store, store.resolveSibling("unmounted"));
+        broker.restart();
+        broker.awaitRegistered(server);
+        inspector.createTopic(Inspector.TOPIC);
+        List<String> ways = List.of("push", "pull");
+        List<String> meanwhile = send("meanwhile", 60, null);
+        ways.forEach(way -> receiver.start(way, way, way, Inspector.TOPIC));
+        ways.forEach(way -> awaitBodies(way, meanwhile));
+
+        broker.child().terminate();
+        Files.move(store, store.resolveSibling("temporary"));
+        Files.move(disk, store);
+        broker.restart();
+        for (String way : ways) {
+            awaitBodies(way, waiting);
+            assertThat(bodies(way)).doesNotHaveDuplicates();
+        }
     }
 
     private BrokerClient master() {

@@ -4,6 +4,8 @@ import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
 import io.pharos.nameserver.internal.AddressAliases;
+import io.pharos.nameserver.internal.Applicant;
+import io.pharos.nameserver.internal.CloneRefused;
 import io.pharos.nameserver.internal.Internals;
 import io.pharos.nameserver.internal.Membership;
 import io.pharos.nameserver.kv.KvStore;
@@ -18,6 +20,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.RegistrationCodec;
@@ -76,7 +79,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                 : null;
         if (same != null) {
             observer.registered(Outcome.UNCHANGED, request.body().remaining());
-            return CompletableFuture.completedFuture(reply(same, false));
+            return CompletableFuture.completedFuture(reply(same, ExtFields.EMPTY));
         }
         CompletableFuture<Reply> response = new CompletableFuture<>();
         try {
@@ -93,20 +96,28 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         try {
             RegistrationDecoder.Decoded decoded =
                     decode(request, exchange.command().version(), header.identity());
-            aliases.store(request.brokerName(), request.brokerAddr(), networksOf(exchange), membership::groupAt);
             Origin origin = new Origin(connection, exchange.connection()::isOpen);
-            String store = exchange.command().ext().get(StoreId.FIELD);
-            boolean replacesStore = membership.replacesStore(header.identity(), store);
-            RegistrationResult result = membership.register(
+            Applicant applicant = new Applicant(
                     header.identity(),
-                    store,
-                    connection,
-                    decoded.registration(),
-                    () -> routes.register(header, decoded.registration(), decoded.body(), origin)
-                            .toCompletableFuture()
-                            .join());
+                    StoreClaim.from(exchange.command().ext()),
+                    exchange.connection(),
+                    aliases.sharingAnAlias(request.brokerAddr(), networksOf(exchange)),
+                    name -> owners.check("REGISTER_BROKER", name, exchange.credential()));
+            boolean replacesStore = membership.replacesStore(
+                    header.identity(), applicant.claim().id());
+            RegistrationResult result = membership.register(applicant, decoded.registration(), () -> {
+                aliases.store(request.brokerName(), request.brokerAddr(), networksOf(exchange), membership::groupAt);
+                return routes.register(header, decoded.registration(), decoded.body(), origin)
+                        .toCompletableFuture()
+                        .join();
+            });
             observer.registered(Outcome.CHANGED, request.body().remaining());
-            response.complete(reply(result, replacesStore));
+            ExtFields notices = membership.storeNotices(header.identity());
+            response.complete(
+                    reply(result, replacesStore ? Networks.plus(notices, StoreId.REPLACES, "true") : notices));
+        } catch (CloneRefused clone) {
+            observer.registered(Outcome.REFUSED, request.body().remaining());
+            response.complete(clone.reply());
         } catch (RuntimeException failure) {
             refuse(request, header.identity(), connection, failure, response);
         }
@@ -147,8 +158,9 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                 full ? compressed : 0);
     }
 
-    private Reply reply(RegistrationResult result, boolean replacesStore) {
-        ExtFields.Builder fields = ExtFields.builder().put(StoreId.REPLACES, replacesStore ? true : null);
+    private Reply reply(RegistrationResult result, ExtFields notices) {
+        ExtFields.Builder fields = ExtFields.builder();
+        notices.forEach(fields::put);
         new RegisterBroker.Answer(result.haServerAddress(), result.masterAddress())
                 .toExt()
                 .forEach(fields::put);

@@ -7,9 +7,11 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.remoting.Connection;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,15 @@ public final class AddressAliases {
 
     private Map<String, String> advertised(String network) {
         return kv.namespace(NAMESPACE_PREFIX + network).orElse(Map.of());
+    }
+
+    /** An address, and all others that have one of the aliases in a registration's {@code field}. */
+    public Set<String> sharingAnAlias(String address, @Nullable String field) {
+        Set<String> all = new HashSet<>(Set.of(address));
+        settings.networksByPort()
+                .values()
+                .forEach(network -> all.addAll(othersWith(network, parse(field).get(network), address)));
+        return all;
     }
 
     /** Whether {@link #store} would change nothing. {@code field} is that of the registration, or null. */

@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.Routes;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
@@ -13,14 +14,17 @@ import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
+import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.Registration;
 import io.pharos.remoting.Exchange;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -33,9 +37,14 @@ public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final long ANY_CONNECTION = Long.MAX_VALUE;
 
+    /** How long masters are notified of a change of store, in case a response is lost or the broker crashes. */
+    private static final Duration CHANGE_NOTICE = Duration.ofDays(1);
+
     private final RosterStore roster;
     private final DuplicateBrokers duplicates;
     private final Routes routes;
+    private final Renames renames;
+    private final Clock clock;
 
     /** Keeps an eviction from finding a new store in the routes before the roster has recorded it. */
     private final ReadWriteLock admission = new ReentrantReadWriteLock();
@@ -43,22 +52,22 @@ public final class Membership {
     public Membership(RosterStore roster, Routes routes, Clock clock) {
         this.roster = roster;
         this.routes = routes;
+        this.clock = clock;
         duplicates = new DuplicateBrokers(clock);
+        renames = new Renames(roster, routes, clock, this::unregister);
     }
 
-    /**
-     * Runs a registration, unless it brings back the data of an outdated group, and records it.
-     *
-     * @param storeId null if the broker has none
-     */
-    public <T> T register(
-            BrokerIdentity broker,
-            @Nullable String storeId,
-            long connectionId,
-            Registration content,
-            Supplier<T> registration) {
+    /** Runs a registration, unless it is a clone's or brings back the data of an outdated group, and records it. */
+    public <T> T register(Applicant applicant, Registration content, Supplier<T> registration) {
+        BrokerIdentity broker = applicant.broker();
         String name = broker.brokerName();
-        String store = storeId != null && StoreId.isValid(storeId) ? storeId : null;
+        String store = applicant.claim().id();
+        // The routes refuse an invalid identity, which must not rename a group first.
+        if (Names.brokerNameProblem(name) == null
+                && Names.clusterNameProblem(broker.cluster()) == null
+                && Names.addressProblem(broker.address()) == null) {
+            renames.resolve(applicant);
+        }
         RosterEntry outdated = roster.find(name)
                 .filter(group -> group.state() == RosterEntry.State.OUTDATED)
                 .orElse(null);
@@ -81,16 +90,17 @@ public final class Membership {
             result = registration.get();
             roster.registered(
                     new RosterStore.Registrant(
-                            broker, store, content.dataVersion().stateVersion() > 0),
+                            broker, applicant.claim(), content.dataVersion().stateVersion() > 0),
                     hasReturned);
         } finally {
             admission.readLock().unlock();
         }
+        renames.registered(applicant);
         duplicates.registered(
                 name,
                 broker.brokerId(),
                 broker.address(),
-                connectionId,
+                applicant.connection().id(),
                 content.dataVersion().stateVersion());
         return result;
     }
@@ -104,6 +114,20 @@ public final class Membership {
                         .filter(group ->
                                 group.lostStore() != null || !group.stores().containsValue(storeId))
                         .isPresent();
+    }
+
+    /** What the response to an accepted registration says about the group's store. */
+    public ExtFields storeNotices(BrokerIdentity broker) {
+        Optional<RosterEntry> group = roster.find(broker.brokerName());
+        Optional<String> change = group.map(RosterEntry::master)
+                .filter(master -> broker.brokerId() == 0
+                        && clock.wallMillis() - master.changedMillis() < CHANGE_NOTICE.toMillis())
+                .map(RosterEntry.MasterStore::change)
+                .filter(id -> !id.isEmpty());
+        return ExtFields.builder()
+                .put(StoreId.CHANGE, change.orElse(null))
+                .put(StoreId.FORMER_NAME, group.map(RosterEntry::formerName).orElse(null))
+                .build();
     }
 
     /** Removes the routes of the outdated stores that registered here before this name server had learned of their state. */
@@ -131,6 +155,10 @@ public final class Membership {
 
     private void evict(Group group) {
         LOG.warn("outdated broker group removed from the routes broker=[{}]", Quoted.bounded(group.name()));
+        unregister(group);
+    }
+
+    private void unregister(Group group) {
         List<BrokerIdentity> replicas = group.members().stream()
                 .map(member -> new BrokerIdentity(group.cluster(), group.name(), member.id(), member.address()))
                 .toList();
@@ -166,7 +194,7 @@ public final class Membership {
 
     /** Handles GET_BROKER_ROSTER. */
     public Reply list() {
-        return Reply.ok(new BrokerRoster(roster.groups(), duplicates()).encode());
+        return Reply.ok(new BrokerRoster(roster.groups(), duplicates(), renames.clones()).encode());
     }
 
     /** Handles CHANGE_BROKER_ROSTER. Blocks on disk I/O. */

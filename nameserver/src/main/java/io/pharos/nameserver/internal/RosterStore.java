@@ -10,6 +10,7 @@ import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
+import io.pharos.protocol.internal.roster.StoreClaim;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -88,11 +89,9 @@ public final class RosterStore {
     /**
      * A registering broker.
      *
-     * @param store null if it has no id
      * @param isElected whether a controller or a migration has given it its role, after checking its log
      */
-    public record Registrant(
-            BrokerIdentity broker, @Nullable String store, boolean isElected) {}
+    public record Registrant(BrokerIdentity broker, StoreClaim claim, boolean isElected) {}
 
     /**
      * Records an accepted registration. Only a master ends {@link State#OUTDATED}, because an empty slave does not prove that
@@ -107,9 +106,16 @@ public final class RosterStore {
         RosterEntry entry = known != null && known.cluster().equals(broker.cluster())
                 ? known
                 : new RosterEntry(broker.brokerName(), broker.cluster(), State.MEMBER, 0, new TreeMap<>());
+        String store = registrant.claim.id();
+        if (id == 0) {
+            entry = withMaster(entry, registrant);
+        }
         if (entry.state() == State.OUTDATED ? id == 0 : entry.state() == State.RETIRED && hasReturned) {
             // The operator has given up the stores of a retired group, so new ones are no loss.
-            entry = entry.in(State.MEMBER).with(entry.replicas(), new TreeMap<>(), null);
+            RosterEntry.MasterStore last = entry.master();
+            entry = entry.in(State.MEMBER)
+                    .with(entry.replicas(), new TreeMap<>(), null)
+                    .withMaster(id == 0 || last == null ? last : last.givenUp());
         }
         if (id >= 0
                 && (entry.replicas().size() < MAX_REPLICAS || entry.replicas().containsKey(id))) {
@@ -120,10 +126,10 @@ public final class RosterStore {
             // An outdated group keeps the stores that it must not bring back.
             if (entry.state() != State.OUTDATED) {
                 stores.keySet().retainAll(replicas.keySet());
-                stores.values().remove(registrant.store);
-                stores.compute(id, (same, before) -> registrant.store);
+                stores.values().remove(store);
+                stores.compute(id, (same, before) -> store);
             }
-            entry = entry.with(replicas, stores, lostStore(entry, registrant));
+            entry = entry.with(replicas, stores, entry.lostStore());
         }
         if (id == 0) {
             // The operator can repeat the change now.
@@ -134,21 +140,25 @@ public final class RosterStore {
         }
     }
 
-    /** A slave copies its master, and a promoted slave brings its recorded store, so neither loses one. */
-    private static RosterEntry.@Nullable LostStore lostStore(RosterEntry group, Registrant registrant) {
-        RosterEntry.LostStore lost = group.lostStore();
-        String store = registrant.store;
-        if (registrant.broker.brokerId() != 0 || store == null) {
-            return lost;
+    private RosterEntry withMaster(RosterEntry group, Registrant master) {
+        String store = master.claim.id();
+        if (store == null) {
+            return group.withMaster(null);
         }
-        boolean isPromoted = registrant.isElected || group.stores().tailMap(1L).containsValue(store);
-        if (lost != null) {
-            return store.equals(lost.id()) ? null : lost;
-        }
-        String recorded = group.stores().get(0L);
-        return recorded == null || recorded.equals(store) || isPromoted || group.state() != State.MEMBER
-                ? null
-                : new RosterEntry.LostStore(recorded, group.replicas().getOrDefault(0L, ""));
+        StoreSuccession succession = new StoreSuccession(group, master, store);
+        return group.with(group.replicas(), group.stores(), succession.lostStore())
+                .withMaster(succession.master(clock.wallMillis()));
+    }
+
+    /** Moves a group to another name. The old name stays as a retired entry, or a peer would bring it back. */
+    synchronized void rename(String name, BrokerIdentity next) {
+        find(name).ifPresent(before -> {
+            put(before.renamed(next.cluster(), next.brokerName())
+                    .after(groups.get(next.brokerName()), clock.wallMillis()));
+            put(before.in(State.RETIRED)
+                    .with(new TreeMap<>(), new TreeMap<>(), null)
+                    .after(before, clock.wallMillis()));
+        });
     }
 
     /** Applies an operator's change, and returns the entry before it; empty for an unknown group. */

@@ -10,6 +10,7 @@ import io.pharos.protocol.auth.SignedRequest;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import java.io.IOException;
@@ -49,6 +50,13 @@ public final class Wire implements AutoCloseable {
     /** Signs the next requests as another user than the super user. */
     public void signAs(String user, String secret) {
         credential = new Credential(user, secret);
+    }
+
+    /** Whether the broker at an address accepts this client as a super user. */
+    public boolean isAdmittedAt(String address) {
+        return callAt(address, new ListUsers("", true), ResponseCode.NO_PERMISSION)
+                        .code()
+                == ResponseCode.SUCCESS;
     }
 
     /** A refusal without an effect, after which a client tries again. */

@@ -102,6 +102,10 @@ public abstract class Cluster implements AutoCloseable {
         awaitServing(broker);
     }
 
+    public Stores stores() {
+        return new Stores(this);
+    }
+
     /** Moves the master role to another replica or region, without a loss. */
     public void moveMaster() {
         throw new UnsupportedOperationException("this topology has no other replica");

@@ -107,6 +107,23 @@ final class Node {
         }
     }
 
+    /** Changes a setting for the next start. */
+    void set(String key, String value) {
+        flags.put(key, value);
+    }
+
+    /** Stops the broker, and puts its store aside for {@link #revertToImage}. */
+    void unmount() {
+        stop();
+        Directories.move(store, image);
+    }
+
+    /** Gives a new node a copy of this store. */
+    void cloneTo(Node other) {
+        takeImage();
+        Directories.move(image, other.store);
+    }
+
     /** Copies the store as a killed process would leave it now. */
     void takeImage() {
         settle();

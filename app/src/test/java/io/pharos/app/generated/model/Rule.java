@@ -27,6 +27,7 @@ public enum Rule {
     LAG("A group's offsets and lag show what it is owed.", "start/concepts.md"),
     TOPIC("A topic's description and route show its settings and messages.", "start/cli.md"),
     MEMBERS("A command reports each broker group that it has missed.", "cluster/nameserver.md"),
+    STORE("A store is its group's identity, and its offsets count in no other.", "cluster/nameserver.md"),
     KEYS("A key stays with its broker group while that is a member.", "cluster/nameserver.md"),
     LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
     PRIORITY("A pop is filled from the highest priority down.", "applications/priorities.md"),

@@ -6,6 +6,7 @@ import io.pharos.protocol.broker.ConsumerOffsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Consumer offsets as replicated state. Consumers commit on a slave while the master is down. Thread-safe. */
 public interface ReplicatedOffsets extends StateComponent, MasterService {
@@ -32,8 +33,16 @@ public interface ReplicatedOffsets extends StateComponent, MasterService {
      */
     void setLogComplete(boolean isComplete);
 
-    /** The group had another store before. If this master has started with an empty one, all earlier messages are lost. */
-    void storeReplaced();
+    /**
+     * A name server has accepted this broker as the master, which may still be starting.
+     *
+     * @param change the id of the group's last change of store, which is a break unless the history has it; null for none
+     * @param replaces whether the group had another store, which is all that an older name server says. It counts only for a new store
+     */
+    void storeVerified(@Nullable String change, boolean replaces);
+
+    /** The master serves before any name server has responded. A change of store then undoes the commits from now on. */
+    void storeUnverified();
 
     /** Appends the commits so far, and completes once they are confirmed. Fails if the log refuses them. May block. */
     CompletableFuture<Void> replicate();

@@ -1,6 +1,7 @@
 package io.pharos.broker.position.internal;
 
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A point in the log after which queue offsets may have been used for other messages than before. It starts a generation of
@@ -24,7 +25,13 @@ public record Break(String generation, Cause cause, long logOffset, long millis)
         RESTART,
         /** Any other crash, a restore, a copied directory, a forced election or a promotion. */
         LOSS,
+        /** The group has served from another store meanwhile, whose offsets mean nothing in this one. */
+        OTHER_STORE,
         DELETION
+    }
+
+    public static String newGeneration() {
+        return Long.toHexString(ThreadLocalRandom.current().nextLong());
     }
 
     boolean isRecent(long nowMillis) {
@@ -44,7 +51,7 @@ public record Break(String generation, Cause cause, long logOffset, long millis)
                     case PUSH, LITE_PULL -> isLatest && nowMillis - millis < DOUBT_AFTER_RESTART.toMillis();
                     case POLL, TOOL -> false;
                 };
-            case LOSS, DELETION -> isRecent(nowMillis);
+            case LOSS, OTHER_STORE, DELETION -> isRecent(nowMillis);
         };
     }
 }

@@ -25,6 +25,9 @@ import java.util.Optional;
  * master moves them back before it serves.
  */
 public final class Decisions {
+    /** The {@code validTo} of a caller whose offset may be from another store, where even 0 is not its position. */
+    static final long NOTHING_VALID = -1;
+
     private Decisions() {}
 
     /**
@@ -57,11 +60,12 @@ public final class Decisions {
     /** Decides on a pull in a queue that ends at {@code end}. Without a redirect, it is served. */
     public static Step<Optional<Redirect>> pull(Position position, Claim claim, long end) {
         long stored = position.offset();
-        long safeTo = claim.kind == Kind.BROADCAST ? claim.validTo : Math.max(claim.validTo, stored);
+        long safeTo = Math.max(0, claim.kind == Kind.BROADCAST ? claim.validTo : Math.max(claim.validTo, stored));
         if (position.isResetPending()) {
             return pullAfterReset(position, claim, end, claim.offset > safeTo);
         }
-        if (claim.offset > safeTo) {
+        if (claim.offset > safeTo
+                || (claim.offset < safeTo && claim.validTo == NOTHING_VALID && claim.client != Client.APPLICATION)) {
             return new Step<>(position, Optional.of(moveBack(claim, stored, safeTo)));
         }
         if (claim.owedFrom < claim.offset) {
@@ -113,7 +117,7 @@ public final class Decisions {
         if (claim.offset == position.offset()) {
             return new Step<>(position, CommitResult.UNCHANGED);
         }
-        if (claim.offset > claim.validTo) {
+        if (claim.offset > claim.validTo && (claim.offset > 0 || position.offset() != Position.NO_OFFSET)) {
             return new Step<>(position, CommitResult.OUTDATED);
         }
         if (claim.isContinuation && claim.offset < position.offset() && position.offset() <= end) {

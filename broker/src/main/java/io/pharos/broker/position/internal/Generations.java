@@ -58,7 +58,7 @@ public final class Generations {
         List<Break> breaks = history.of(caller.topic());
         String current = History.generation(breaks);
         if (sent != null) {
-            return sent.equals(current) ? NO_DOUBT : since(sent, breaks);
+            return sent.equals(current) ? NO_DOUBT : since(sent, breaks, caller.kind());
         }
         List<Break> doubted = doubted(breaks, caller.kind());
         if (doubted.isEmpty() || cursors.isChecked(caller.connection().id(), current)) {
@@ -172,12 +172,20 @@ public final class Generations {
         return target == null ? OptionalLong.empty() : OptionalLong.of(target.validTo());
     }
 
-    /** An unknown generation is that of an abandoned history or an older build. It may have ended at any recent break. */
-    private Evidence since(String generation, List<Break> breaks) {
+    /**
+     * An unknown generation is that of an abandoned history or an older build, which may have ended at any recent break, or that of
+     * another store. A broadcasting consumer would repeat its whole queue for that, so there it takes a recorded change of store.
+     */
+    private Evidence since(String generation, List<Break> breaks, Caller.Kind kind) {
         long now = clock.wallMillis();
         boolean isKnown = history.contains(generation);
         List<Break> missed = after(generation, breaks).stream()
-                .filter(event -> isKnown || event.cause() == Break.Cause.DELETION || event.isRecent(now))
+                .filter(event -> switch (event.cause()) {
+                    case DELETION -> true;
+                    case OTHER_STORE -> !isKnown;
+                    case RESTART, LOSS -> isKnown || event.isRecent(now);
+                    case NEW_STORE -> isKnown || kind != Caller.Kind.BROADCAST || event.isRecent(now);
+                })
                 .toList();
         return missed.isEmpty() ? NO_DOUBT : new Evidence(missed, 0, false);
     }
@@ -209,6 +217,10 @@ public final class Generations {
 
     /** The offset up to which the caller's offsets are valid. Reads the queue only for an offset that it has not received. */
     public long validTo(Caller caller, Evidence evidence, long offset) {
+        if (evidence.received == 0
+                && evidence.missed.stream().anyMatch(event -> event.cause() == Break.Cause.OTHER_STORE)) {
+            return Decisions.NOTHING_VALID;
+        }
         return mayBlock(evidence, offset)
                 ? Math.max(evidence.received, intactTo(caller.topic(), caller.queueId(), evidence.missed))
                 : evidence.received;

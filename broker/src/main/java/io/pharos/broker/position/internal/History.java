@@ -140,7 +140,7 @@ public final class History {
     }
 
     /** Whether a generation is one of this history, and not of an abandoned or forgotten one. */
-    synchronized boolean contains(String generation) {
+    public synchronized boolean contains(String generation) {
         return generation.equals(FIRST) || entries.containsKey(generation);
     }
 

@@ -92,6 +92,7 @@ record Owner(Catalog.Identity identity, String broker) {
         if (own != null
                 && (owner == null
                         || owner.equals(new Owner(own, ""))
+                        || owner.equals(new Owner(own, settings.formerName().get()))
                         || (owner.broker.equals(broker) && own.succeeds(owner.identity)))) {
             new Owner(own, broker).write(objects);
         } else if (own != null

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
  * @param cacheBytes heap for what was read from the tier
  * @param readWait how long a read waits for a download before it fails
  * @param inForce the current values of the settings that a backup records
+ * @param formerName {@code CLUSTER/NAME} before a rename that the name servers have accepted; otherwise empty
  */
 public record TierSettings(
         String cluster,
@@ -22,7 +23,8 @@ public record TierSettings(
         boolean detach,
         long cacheBytes,
         Duration readWait,
-        Supplier<BackupSettings> inForce) {
+        Supplier<BackupSettings> inForce,
+        Supplier<String> formerName) {
     private static final long MAX_WINDOW_BYTES = 512L * 1024 * 1024;
 
     /** The size at which a window is uploaded before its time. A small local log needs small windows. */

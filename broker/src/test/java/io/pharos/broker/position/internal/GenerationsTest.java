@@ -58,6 +58,28 @@ class GenerationsTest {
     }
 
     @Test
+    void offsetOfAnotherStoreIsInvalidHoweverOldThisOneIs() {
+        add("first", Cause.NEW_STORE, 0);
+        clock.advance(Duration.ofDays(2));
+        add("back", Cause.RESTART, 100);
+        assertThat(validTo(ours("foreign"))).as("without a roster").isZero();
+
+        add("changed", Cause.OTHER_STORE, 0);
+        assertThat(validTo(ours("foreign"))).isEqualTo(Decisions.NOTHING_VALID);
+        assertThat(validTo(ours("first")))
+                .as("it has never read the other store")
+                .isEqualTo(100);
+    }
+
+    /** Never change the text. */
+    @Test
+    void storedChangeOfStoreKeepsItsMeaning() {
+        generations.apply(List.of("break 00000000000000cc OTHER_STORE 0 5"));
+        assertThat(generations.history().of("T"))
+                .containsExactly(new Break("00000000000000cc", Cause.OTHER_STORE, 0, 5));
+    }
+
+    @Test
     void generationIsValidUpToTheFirstBreakAfterItHoweverOldThatIs() {
         add("a", Cause.NEW_STORE, 0);
         add("b", Cause.LOSS, 50);

@@ -466,6 +466,18 @@ class TierFaultTest {
     }
 
     @Test
+    void renamedBrokerKeepsItsPrefix() throws IOException {
+        send(3);
+        master.work();
+        master.close();
+        master = node("first", "renamed");
+        master.formerName = "cluster/b";
+        master.work();
+        assertThat(master.tier.status().problem()).isEmpty();
+        assertThat(Owner.read(real).broker()).isEqualTo("cluster/renamed");
+    }
+
+    @Test
     void brokerThatHasLostItsLogLeavesTheTierForARestore() throws IOException {
         send(3);
         master.work();

@@ -20,6 +20,8 @@ import java.util.Map;
 
 /** A replica with a real store and state log, whose tier works only when a test steps it. */
 final class TierNode implements AutoCloseable {
+    volatile String formerName = "";
+
     static final int SEGMENT_BYTES = 65_536;
 
     final MasterLog log;
@@ -43,7 +45,8 @@ final class TierNode implements AutoCloseable {
                 false,
                 1 << 20,
                 readWait,
-                () -> BackupSettings.NONE);
+                () -> BackupSettings.NONE,
+                () -> formerName);
         log = new MasterLog(directory, clock).withSegmentBytes(SEGMENT_BYTES);
         restart();
     }

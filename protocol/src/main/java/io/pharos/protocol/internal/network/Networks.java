@@ -90,7 +90,11 @@ public final class Networks {
 
     /** A request with one more header field, which servers that do not know it ignore. */
     public static Request withField(Request request, String name, String value) {
-        return new Extended(request, name, value);
+        return withFields(request, ExtFields.of(name, value));
+    }
+
+    public static Request withFields(Request request, ExtFields fields) {
+        return fields.size() == 0 ? request : new Extended(request, fields);
     }
 
     public static ExtFields plus(ExtFields fields, String name, String value) {
@@ -99,7 +103,7 @@ public final class Networks {
         return all.put(name, value).build();
     }
 
-    private record Extended(Request request, String name, String value) implements Request {
+    private record Extended(Request request, ExtFields fields) implements Request {
         @Override
         public RequestSpec<?> spec() {
             return request.spec();
@@ -107,7 +111,10 @@ public final class Networks {
 
         @Override
         public ExtFields toExt() {
-            return plus(request.toExt(), name, value);
+            ExtFields.Builder all = ExtFields.builder();
+            request.toExt().forEach(all::put);
+            fields.forEach(all::put);
+            return all.build();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.roster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,8 +18,9 @@ import java.util.TreeMap;
  * The broker groups that one name server has recorded, as it sends and stores them.
  *
  * @param duplicates the brokers that claim the same name and id now; not stored
+ * @param clones the brokers that were refused lately for the store of another group; not stored
  */
-public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates) {
+public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates, List<Clone> clones) {
     /** The field of a response to a peer's poll that has the roster. */
     public static final String PEER_FIELD = "pharosRoster";
 
@@ -26,6 +28,23 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
 
     /** Two running brokers that displace each other in the routes. */
     public record Duplicate(String name, long id, String address, String otherAddress) {}
+
+    /** A broker whose store is a copy of the group {@code original}. */
+    public record Clone(String name, String address, String original) {
+        public String problem() {
+            return "the broker at " + Quoted.bounded(address) + " has a copy of the store of "
+                    + Quoted.bounded(original) + ", so it would deliver those messages again";
+        }
+
+        public String remedy() {
+            return "start it with an empty directory and run 'pharos broker add " + Quoted.bounded(name)
+                    + "'; to rename a group, stop all its brokers first";
+        }
+    }
+
+    public BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates) {
+        this(groups, duplicates, List.of());
+    }
 
     public byte[] encode() {
         return Json.write(json -> {
@@ -45,8 +64,23 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
                 json.writeEndObject();
             }
             json.writeEndArray();
+            if (!clones.isEmpty()) {
+                writeClones(json);
+            }
             json.writeEndObject();
         });
+    }
+
+    private void writeClones(JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("clones");
+        for (Clone clone : clones) {
+            json.writeStartObject();
+            json.writeStringField("name", clone.name);
+            json.writeStringField("address", clone.address);
+            json.writeStringField("original", clone.original);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private static void write(JsonGenerator json, RosterEntry group) throws IOException {
@@ -70,6 +104,18 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
         if (group.missedChange()) {
             json.writeBooleanField("missedChange", true);
         }
+        RosterEntry.MasterStore master = group.master();
+        if (master != null) {
+            json.writeStringField("masterStore", master.id());
+            json.writeStringField("masterAddress", master.address());
+            json.writeNumberField("logOrigin", master.origin());
+            json.writeBooleanField("storeGivenUp", master.isGivenUp());
+            json.writeStringField("storeChange", master.change());
+            json.writeNumberField("storeChangeMillis", master.changedMillis());
+        }
+        if (group.formerName() != null) {
+            json.writeStringField("formerName", group.formerName());
+        }
         json.writeEndObject();
     }
 
@@ -86,6 +132,7 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
         return Json.read(WHAT, body, json -> {
             List<RosterEntry> groups = new ArrayList<>();
             List<Duplicate> duplicates = new ArrayList<>();
+            List<Clone> clones = new ArrayList<>();
             Json.object(WHAT, json, (name, value) -> {
                 switch (name) {
                     case "groups" ->
@@ -98,10 +145,15 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
                                 WHAT,
                                 value,
                                 element -> duplicates.add(Fields.read(element).duplicate()));
+                    case "clones" ->
+                        Json.list(
+                                WHAT,
+                                value,
+                                element -> clones.add(Fields.read(element).refusedClone()));
                     default -> value.skipChildren();
                 }
             });
-            return new BrokerRoster(groups, duplicates);
+            return new BrokerRoster(groups, duplicates, clones);
         });
     }
 
@@ -148,7 +200,23 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates)
                             ? new RosterEntry.LostStore(text("lostStore"), text("lostStoreAddress"))
                             : null,
                     Json.parse(WHAT, scalars.getOrDefault("admissionStamp", "0")),
-                    "true".equals(scalars.get("missedChange")));
+                    "true".equals(scalars.get("missedChange")),
+                    scalars.containsKey("masterStore") ? master() : null,
+                    scalars.get("formerName"));
+        }
+
+        private RosterEntry.MasterStore master() {
+            return new RosterEntry.MasterStore(
+                    text("masterStore"),
+                    text("masterAddress"),
+                    Json.parse(WHAT, text("logOrigin")),
+                    text("storeGivenUp").equals("true"),
+                    text("storeChange"),
+                    Json.parse(WHAT, text("storeChangeMillis")));
+        }
+
+        Clone refusedClone() {
+            return new Clone(text("name"), text("address"), text("original"));
         }
 
         Duplicate duplicate() {

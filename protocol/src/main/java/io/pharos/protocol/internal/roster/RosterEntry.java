@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param lostStore null unless the master has a store that the group never had, and no operator has accepted it
  * @param admissionStamp the stamp of the version that last became, or ceased to be, {@link State#OUTDATED}; 0 for none
  * @param missedChange whether a member has missed a change of rights since its master last registered
+ * @param master null unless the last master had a store id
+ * @param formerName {@code CLUSTER/NAME} before the group's last rename; null for none
  */
 public record RosterEntry(
         String name,
@@ -25,10 +27,14 @@ public record RosterEntry(
         SortedMap<Long, String> stores,
         @Nullable LostStore lostStore,
         long admissionStamp,
-        boolean missedChange) {
+        boolean missedChange,
+        @Nullable MasterStore master,
+        @Nullable String formerName) {
     /** A name server that has not learned that a group is outdated cannot undo that by accepting its registration. */
     private static final Comparator<RosterEntry> ORDER = Comparator.comparingLong(RosterEntry::admissionStamp)
             .thenComparingLong(RosterEntry::stamp)
+            // An older peer returns an entry without the fields that it does not know.
+            .thenComparing(entry -> entry.master != null || entry.formerName != null)
             .thenComparing(RosterEntry::toString);
 
     /** The names are stored. */
@@ -44,6 +50,20 @@ public record RosterEntry(
     /** The store that the master had before, and its last address. */
     public record LostStore(String id, String address) {}
 
+    /**
+     * The store of the group's last master. It stays when another replica takes that master's address.
+     *
+     * @param origin see {@link StoreClaim}
+     * @param isGivenUp whether the group was retired since, so that another store is no loss
+     * @param change the id of the change that brought this store's log; empty for none
+     */
+    public record MasterStore(
+            String id, String address, long origin, boolean isGivenUp, String change, long changedMillis) {
+        public MasterStore givenUp() {
+            return new MasterStore(id, address, origin, true, change, changedMillis);
+        }
+    }
+
     public RosterEntry {
         replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
         stores = Collections.unmodifiableSortedMap(new TreeMap<>(stores));
@@ -51,20 +71,54 @@ public record RosterEntry(
 
     /** An entry without stores. */
     public RosterEntry(String name, String cluster, State state, long stamp, SortedMap<Long, String> replicas) {
-        this(name, cluster, state, stamp, replicas, new TreeMap<>(), null, 0, false);
+        this(name, cluster, state, stamp, replicas, new TreeMap<>(), null, 0, false, null, null);
     }
 
     /** In another state, which also accepts the master's store. */
     public RosterEntry in(State next) {
-        return new RosterEntry(name, cluster, next, stamp, replicas, stores, null, admissionStamp, false);
+        return new RosterEntry(
+                name, cluster, next, stamp, replicas, stores, null, admissionStamp, false, master, formerName);
     }
 
     public RosterEntry with(SortedMap<Long, String> addresses, SortedMap<Long, String> ids, @Nullable LostStore lost) {
-        return new RosterEntry(name, cluster, state, stamp, addresses, ids, lost, admissionStamp, missedChange);
+        return new RosterEntry(
+                name, cluster, state, stamp, addresses, ids, lost, admissionStamp, missedChange, master, formerName);
     }
 
     public RosterEntry withMissedChange(boolean missed) {
-        return new RosterEntry(name, cluster, state, stamp, replicas, stores, lostStore, admissionStamp, missed);
+        return new RosterEntry(
+                name, cluster, state, stamp, replicas, stores, lostStore, admissionStamp, missed, master, formerName);
+    }
+
+    public RosterEntry withMaster(@Nullable MasterStore store) {
+        return new RosterEntry(
+                name,
+                cluster,
+                state,
+                stamp,
+                replicas,
+                stores,
+                lostStore,
+                admissionStamp,
+                missedChange,
+                store,
+                formerName);
+    }
+
+    /** The same group under another name. */
+    public RosterEntry renamed(String nextCluster, String nextName) {
+        return new RosterEntry(
+                nextName,
+                nextCluster,
+                state,
+                stamp,
+                replicas,
+                stores,
+                lostStore,
+                admissionStamp,
+                missedChange,
+                master,
+                cluster + "/" + name);
     }
 
     /** As the version after another one; null for the first. */
@@ -73,7 +127,8 @@ public record RosterEntry(
         long admission = before == null
                 ? 0
                 : (before.state == State.OUTDATED) == (state == State.OUTDATED) ? before.admissionStamp : next;
-        return new RosterEntry(name, cluster, state, next, replicas, stores, lostStore, admission, missedChange);
+        return new RosterEntry(
+                name, cluster, state, next, replicas, stores, lostStore, admission, missedChange, master, formerName);
     }
 
     /** The later of two versions. The result does not depend on their order, so name servers converge. */

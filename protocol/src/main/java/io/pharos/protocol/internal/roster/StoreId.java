@@ -10,6 +10,15 @@ public final class StoreId {
     /** The field of the response that tells a master that its group had another store before. */
     public static final String REPLACES = "pharosReplacesStore";
 
+    /** The field of the response that has the id of the group's last change of store, for a day after it. */
+    public static final String CHANGE = "pharosStoreChange";
+
+    /** The field of the response that has {@link RosterEntry#formerName}. */
+    public static final String FORMER_NAME = "pharosFormerName";
+
+    /** The field of a refusal that says that the store is a copy. The broker repeats it in its later registrations. */
+    public static final String CLONE = "pharosClone";
+
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}");
 
     private StoreId() {}

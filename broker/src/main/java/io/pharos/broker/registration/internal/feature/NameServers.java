@@ -2,7 +2,6 @@ package io.pharos.broker.registration.internal.feature;
 
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
-import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
@@ -44,7 +43,7 @@ public final class NameServers implements AutoCloseable {
     private final RemotingClient client;
     private final Registrar registrar;
     private volatile List<String> addresses;
-    private volatile Runnable onStoreReplaced = () -> {};
+    private final StoreIdentity store;
     private boolean started;
     private boolean withdrawn;
     private volatile long epoch;
@@ -88,10 +87,8 @@ public final class NameServers implements AutoCloseable {
                 calls,
                 new Registrar.Tools(client::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
         registrar.advertise(config.get(BrokerKeys.ADVERTISED_ADDRESSES));
-        String store = StoreIdFile.load(config.place(BrokerKeys.STORE_PATH_ROOT_DIR), FileOps.system());
-        if (store != null) {
-            registrar.identifyStore(store, () -> onStoreReplaced.run());
-        }
+        store = new StoreIdentity(config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
+        registrar.describeStore(store::fields, store::responded);
     }
 
     public static RegistrarSettings settings(BrokerConfig config) {
@@ -104,9 +101,8 @@ public final class NameServers implements AutoCloseable {
                 .withTimeout(Duration.ofMillis(config.get(BrokerKeys.REGISTER_BROKER_TIMEOUT_MILLS)));
     }
 
-    /** Sets what runs when a name server says that the group had another store before. It must not block. */
-    public void onStoreReplaced(Runnable action) {
-        onStoreReplaced = action;
+    public StoreIdentity store() {
+        return store;
     }
 
     /** Registers the handlers for requests that name servers send to the broker's own port. */
@@ -166,6 +162,7 @@ public final class NameServers implements AutoCloseable {
             withdrawn = false;
             registerWith(addresses);
         }
+        store.announced(brokerId, announced());
     }
 
     private void start() {

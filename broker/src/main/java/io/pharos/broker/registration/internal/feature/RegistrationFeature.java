@@ -27,6 +27,7 @@ import java.util.Map;
 /** Registers the broker's topics with the name servers. Replication decides the role. */
 public final class RegistrationFeature implements Feature {
     private final ServicePermission permission;
+    private final MessageStore store;
     private final Topics topics;
     private final Scheduler timer;
     private final RoutePermission routePermission;
@@ -39,6 +40,7 @@ public final class RegistrationFeature implements Feature {
         LiveConfig config = context.config();
         timer = context.timer();
         permission = config.permission();
+        this.store = store;
         this.topics = topics;
         registeredPermission = permission.announced();
         routePermission = new RoutePermission(
@@ -63,6 +65,7 @@ public final class RegistrationFeature implements Feature {
         broker.onConfigure(this::configure);
         broker.metrics(this::show);
         broker.runtimeInfo(this::runtimeInfo);
+        broker.onRecover(() -> nameServers.store().opened(store.logEnd()));
         broker.onStart(() -> {
             topics.onChange(nameServers::changed);
             routePermission.watch(timer, nameServers::changed);

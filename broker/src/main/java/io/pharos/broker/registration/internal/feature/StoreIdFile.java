@@ -17,11 +17,17 @@ import org.slf4j.LoggerFactory;
 final class StoreIdFile {
     private static final Logger LOG = LoggerFactory.getLogger(StoreIdFile.class);
 
+    private static final String NAME = "store-id";
+
     private StoreIdFile() {}
+
+    static boolean exists(Path directory) {
+        return Files.exists(directory.resolve(NAME));
+    }
 
     /** Reads or creates the id. Null if the disk fails, because a broker with a full disk must still start and serve reads. */
     static @Nullable String load(Path directory, FileOps files) {
-        Path file = directory.resolve("store-id");
+        Path file = directory.resolve(NAME);
         try {
             if (Files.exists(file)) {
                 String id = new String(files.read(file), US_ASCII).strip();

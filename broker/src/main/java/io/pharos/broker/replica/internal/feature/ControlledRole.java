@@ -315,6 +315,9 @@ final class ControlledRole implements RoleMode, ReplicaHost {
 
     @Override
     public void announce(long brokerId, long epoch) {
+        if (brokerId == 0) {
+            replication.nameServers.store().elected(replicaFiles.epochs().all());
+        }
         Runnable change = () -> replication.nameServers.announce(brokerId, epoch, null, response -> {});
         if (brokerId != 0 && hasMasterElsewhere()) {
             routes.afterSuccessor(change);

@@ -40,6 +40,7 @@ public final class TierFeature implements Feature {
     private final boolean configured;
     private final long localBytes;
     private final Tier tier;
+    private volatile String formerName = "";
     private final @Nullable EventLoop thread;
 
     /**
@@ -66,7 +67,8 @@ public final class TierFeature implements Feature {
                 url.equals(TierKeys.OFF),
                 cache.capacityBytes(),
                 ObjectStores.isS3(url) ? BUCKET_WAIT : DIRECTORY_WAIT,
-                () -> BackupSettings.of(context.config().get()));
+                () -> BackupSettings.of(context.config().get()),
+                () -> formerName);
         ObjectStore objects = configured ? ObjectStores.open(url, S3Keys.settings(config)) : null;
         tier = new Tier(
                 settings,
@@ -78,6 +80,11 @@ public final class TierFeature implements Feature {
                 threads.reads(),
                 context.clock());
         cache.countBy(tier::cachedBytes);
+    }
+
+    /** Lets this group take over the prefix that it owned as {@code CLUSTER/NAME}. */
+    public void renamedFrom(String name) {
+        formerName = name;
     }
 
     @Override

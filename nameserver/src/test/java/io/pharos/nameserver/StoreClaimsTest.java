@@ -1,0 +1,166 @@
+package io.pharos.nameserver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.internal.roster.RosterEntry.State;
+import io.pharos.protocol.internal.roster.StoreClaim;
+import io.pharos.protocol.internal.roster.StoreId;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.namesrv.UnregisterBroker;
+import io.pharos.protocol.route.ClusterInfo;
+import io.pharos.protocol.route.DataVersion;
+import io.pharos.protocol.route.Registration;
+import io.pharos.protocol.route.RegistrationCodec;
+import io.pharos.testkit.TestPorts;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a name server makes of the store ids in registrations. */
+class StoreClaimsTest {
+    private static final String FIRST = "1".repeat(16);
+    private static final String SECOND = "2".repeat(16);
+
+    private NameServerRig rig;
+    private long version;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        rig = new NameServerRig(directory, "networkListeners", "host=" + TestPorts.reserve());
+        rig.start();
+    }
+
+    @AfterEach
+    void stop() {
+        rig.close();
+    }
+
+    private Request registration(String name, long id, String address, StoreClaim claim) {
+        byte[] body = RegistrationCodec.encodePlain(
+                new Registration(new DataVersion(0, 1, ++version), Map.of(), Map.of(), null), 0);
+        return Networks.withFields(
+                new RegisterBroker(name, address, "c", "", id, null, null, false, 0, null, ByteBuffer.wrap(body)),
+                claim.toExt());
+    }
+
+    private Command master(String name, String address, String store) throws Exception {
+        return rig.call(registration(name, 0, address, StoreClaim.of(store)));
+    }
+
+    private BrokerRoster roster() throws Exception {
+        return BrokerRoster.decode(rig.call(new GetBrokerRoster()).body());
+    }
+
+    private List<String> members() throws Exception {
+        return roster().groups().stream()
+                .filter(group -> group.state() == State.MEMBER)
+                .map(RosterEntry::name)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void recreatedContainerTakesItsPredecessorsPlaceAndAlias(boolean hasVolume) throws Exception {
+        for (String name : List.of("old", "new")) {
+            StoreClaim claim = StoreClaim.of(hasVolume || name.equals("old") ? FIRST : SECOND);
+            rig.restart();
+            Command response = rig.call(Networks.withField(
+                    registration(name, 0, name + ":1", claim), Networks.ADDRESSES, "host=localhost:1"));
+            assertThat(response.code()).as(response.remark()).isZero();
+        }
+        assertThat(members()).containsExactly("new");
+        assertThat(ClusterInfo.decode(rig.call(new GetBrokerClusterInfo()).body())
+                        .brokers())
+                .containsOnlyKeys("new");
+    }
+
+    @Test
+    void cloneStaysRefusedWhileItsOriginalOrTheNameServerRestarts() throws Exception {
+        master("a", "a:1", FIRST);
+        assertThat(master("b", "b:1", FIRST).ext().get(StoreId.CLONE))
+                .as("the original may be dead")
+                .isNull();
+        assertThat(roster().clones()).containsExactly(new BrokerRoster.Clone("b", "b:1", "a"));
+
+        rig.call(new UnregisterBroker("a", "a:1", "c", 0));
+        assertThat(master("b", "b:1", FIRST).ext().get(StoreId.CLONE)).isNotNull();
+        rig.restart();
+        assertThat(rig.call(registration("b", 0, "b:1", new StoreClaim(FIRST, 0, false, true)))
+                        .code())
+                .isEqualTo(ResponseCode.NO_PERMISSION);
+        assertThat(members()).containsExactly("a");
+    }
+
+    @Test
+    void outdatedStoreIsRefusedUnderANewNameToo() throws Exception {
+        master("a", "a:1", FIRST);
+        rig.call(new ChangeBrokerRoster("a", State.OUTDATED, null));
+        assertThat(master("b", "a:1", FIRST).remark()).contains("pharos broker add b");
+    }
+
+    @Test
+    void diskOfAnotherMemberIsNoRename() throws Exception {
+        master("a", "a:1", FIRST);
+        master("b", "b:1", SECOND);
+        rig.call(new UnregisterBroker("a", "a:1", "c", 0));
+        assertThat(master("b", "b:1", FIRST).ext().get(StoreId.CHANGE)).isNotNull();
+        assertThat(members()).containsExactly("a", "b");
+    }
+
+    @Test
+    void eachChangeOfStoreHasOneId() throws Exception {
+        master("a", "a:1", FIRST);
+        List<String> changes = new ArrayList<>();
+        for (String store : List.of(SECOND, FIRST, SECOND, FIRST)) {
+            changes.add(master("a", "a:1", store).ext().get(StoreId.CHANGE));
+        }
+        assertThat(changes).doesNotContainNull().doesNotHaveDuplicates();
+        rig.restart();
+        assertThat(master("a", "a:1", FIRST).ext().get(StoreId.CHANGE)).isEqualTo(changes.get(3));
+    }
+
+    @Test
+    void swappedRolesAndRestoresAreNoChangeOfStore() throws Exception {
+        master("a", "x:1", FIRST);
+        rig.call(registration("a", 1, "y:1", StoreClaim.of(SECOND)));
+        rig.call(registration("a", 1, "x:1", StoreClaim.of(FIRST)));
+        assertThat(master("a", "y:1", SECOND).ext().get(StoreId.CHANGE)).isNull();
+
+        rig.call(registration("a", 0, "z:1", new StoreClaim("3".repeat(16), 0, true, false)));
+        assertThat(roster().groups().get(0).master().change()).isEmpty();
+    }
+
+    /** Never regenerate the file. */
+    @Test
+    void storedMasterStoreKeepsItsMeaning() throws Exception {
+        try (InputStream pinned = getClass().getResourceAsStream("/formats/brokers-master-store.json")) {
+            byte[] bytes = pinned.readAllBytes();
+            BrokerRoster roster = BrokerRoster.decode(ByteBuffer.wrap(bytes));
+            assertThat(roster.groups())
+                    .singleElement()
+                    .returns("c/old", RosterEntry::formerName)
+                    .returns(
+                            new RosterEntry.MasterStore("00000000000000aa", "a:1", 3, true, "00000000000000cc", 5),
+                            RosterEntry::master);
+            assertThat(roster.encode()).isEqualTo(bytes);
+        }
+    }
+}

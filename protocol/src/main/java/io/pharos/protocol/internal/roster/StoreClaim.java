@@ -1,0 +1,41 @@
+package io.pharos.protocol.internal.roster;
+
+import io.pharos.protocol.frame.ExtFields;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a registration says about its broker's store.
+ *
+ * @param id null if the store has none
+ * @param origin under a controller, when the log's first epoch began, which all its replicas share; otherwise 0
+ * @param isInherited whether the store has just got its identity with messages in it, as after a restore or a takeover
+ * @param isClone whether a name server has seen another group run with this store since the broker started
+ */
+public record StoreClaim(@Nullable String id, long origin, boolean isInherited, boolean isClone) {
+    private static final String ORIGIN = "pharosLogOrigin";
+    private static final String INHERITED = "pharosInheritedStore";
+
+    public static StoreClaim of(@Nullable String id) {
+        return new StoreClaim(id, 0, false, false);
+    }
+
+    /** Ignores malformed fields, because the broker can serve without them. */
+    public static StoreClaim from(ExtFields fields) {
+        String id = fields.get(StoreId.FIELD);
+        String origin = fields.get(ORIGIN);
+        return new StoreClaim(
+                id != null && StoreId.isValid(id) ? id : null,
+                origin != null && origin.matches("[0-9]{1,18}") ? Long.parseLong(origin) : 0,
+                fields.get(INHERITED) != null,
+                fields.get(StoreId.CLONE) != null);
+    }
+
+    public ExtFields toExt() {
+        return ExtFields.builder()
+                .put(StoreId.FIELD, id)
+                .put(ORIGIN, origin == 0 ? null : Long.toString(origin))
+                .put(INHERITED, isInherited ? "true" : null)
+                .put(StoreId.CLONE, isClone ? "true" : null)
+                .build();
+    }
+}
