@@ -13,9 +13,15 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.rpc.Poller;
 import io.pharos.broker.filter.internal.SqlLexer;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -118,6 +124,51 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.pharos.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    /** An operation gets its members from one of these places, and passes them on. */
+    @Test
+    void fewPlacesReadTheMembers() {
+        assertThat(CLASSES.get(Roster.class).getMethodCallsToSelf().stream()
+                        .filter(call -> call.getName().equals("read")
+                                && !call.getOriginOwner().isEquivalentTo(Roster.class))
+                        .map(call -> call.getOriginOwner().getSimpleName()))
+                .containsExactlyInAnyOrder(
+                        "Survey",
+                        "ClusterSnapshot",
+                        "ClientCommand",
+                        "Session",
+                        "Snapshots",
+                        "Drain",
+                        "ClusterView",
+                        "Members",
+                        "MirrorSearch");
+    }
+
+    @Test
+    void onlyTheExecutorRunsTheStepsOfAPlan() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(ChangeExecutor.class)
+                .should()
+                .callMethod(Step.class, "action")
+                .check(CLASSES);
+    }
+
+    @Test
+    void administrationWaitsOnlyInThePoller() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.pharos.admin..")
+                .and()
+                .doNotBelongToAnyOf(Poller.class)
+                .should()
+                .callMethod(Thread.class, "sleep", long.class)
+                .orShould()
+                .callMethod(TimeUnit.class, "sleep", long.class)
+                .orShould()
+                .callMethod(LockSupport.class, "parkNanos", long.class)
+                .check(CLASSES);
     }
 
     @Test

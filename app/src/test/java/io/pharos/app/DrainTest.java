@@ -136,7 +136,9 @@ class DrainTest {
                         "topic unread");
         assertThat(cluster.expect(0, "drain old -y --ignore-group elsewhere,joined,broadcast --ignore-topic unread")
                         .err())
-                .contains("ignored: group joined on orders", "1 dead letters stay");
+                .contains("ignored: group joined on orders", "1 dead letters of group billing have moved");
+        cluster.stopBroker("old");
+        await().untilAsserted(() -> assertThat(cluster.ok("dlq list")).contains("billing fresh 1 1"));
         cluster.ok("dlq resend billing -y");
         assertThat(TestCluster.read(fresh, "%RETRY%billing", 0)).hasSize(1);
     }

@@ -109,6 +109,33 @@ class NetworksTest {
         }
     }
 
+    @Test
+    void doctorNamesAReplicaThatAnotherNetworkCannotReach(@TempDir Path directory) throws Exception {
+        int outside = TestPorts.reserve();
+        int port = TestPorts.reserve();
+        try (TestCluster cluster = new TestCluster(directory, 1)) {
+            cluster.restartNameServer(0, List.of("networkListeners=outside=" + outside));
+            cluster.startBroker("a", "listenPort=" + port, "advertisedAddresses=outside=localhost:" + port);
+            cluster.ok("doctor");
+            cluster.startBroker(
+                    "typo",
+                    "brokerName=a",
+                    "brokerId=1",
+                    "brokerRole=SLAVE",
+                    "advertisedAddresses=outsid=localhost:" + TestPorts.reserve());
+            cluster.startBroker("none", "brokerName=a", "brokerId=2", "brokerRole=SLAVE");
+            await().untilAsserted(() -> assertThat(cluster.fails("doctor"))
+                    .contains(
+                            "network outsid, which no name server has; they have outside",
+                            "add outside=HOST:PORT to its advertisedAddresses"));
+
+            cluster.registerUnreachableBroker("inner");
+            assertThat(cluster.fails("doctor -n 127.0.0.1:" + outside))
+                    .contains("has no address in the network of this host")
+                    .doesNotContain("brokerIP1");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

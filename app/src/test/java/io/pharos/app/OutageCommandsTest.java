@@ -127,7 +127,7 @@ class OutageCommandsTest {
 
     private List<Row> queries() {
         return List.of(
-                query("10010", "cluster", "rw Pharos"),
+                query("10111", "cluster", "rw Pharos"),
                 query("11111", "doctor", ""),
                 query("00010", "topic list", "orders"),
                 query("00010", "topic describe orders", "billing"),

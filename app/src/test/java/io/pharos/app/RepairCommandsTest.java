@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -337,6 +338,35 @@ class RepairCommandsTest {
                 .map(record -> StandardCharsets.UTF_8.decode(record.body()).toString())
                 .containsExactly("m0", "m2");
         assertLag("mailer", 2);
+    }
+
+    @Test
+    void idsAreFoundAsOperatorsPasteThem() {
+        cluster.ok("topic create pasted -q 1 -b a");
+        cluster.ok("group create paster");
+        String id = "7f00000100002a9f0000abcd";
+        for (String end : List.of("A", "B", "C")) {
+            TestCluster.sendBack(
+                    a,
+                    "paster",
+                    TestCluster.send(a, "pasted", "body" + end, "UNIQ_KEY=" + id.toUpperCase(Locale.ROOT) + end),
+                    -1);
+        }
+        TestCluster.send(
+                a,
+                "pasted",
+                "half",
+                "TRAN_MSG=true",
+                "PGROUP=producers",
+                "UNIQ_KEY=" + id.toUpperCase(Locale.ROOT) + "D");
+
+        await().untilAsserted(() ->
+                assertThat(cluster.ok("message find pasted --id " + id + "a\r")).contains("bodyA"));
+        assertThat(cluster.ok("message trace pasted --id \t" + id + "a")).contains("stored");
+        assertThat(cluster.ok("transaction rollback -y " + id + "d\r")).contains("rolled back");
+        assertThat(cluster.ok("dlq resend paster -y --id " + id + "a\r")).contains("1 resent");
+        assertThat(cluster.ok("dlq drop paster -y --id " + id + "a\r\n" + id + "b\r,\t" + id + "c,"))
+                .contains("3 dropped");
     }
 
     @Test

@@ -109,7 +109,7 @@ class RosterCommandsTest {
         cluster.ok(change);
 
         cluster.launchBroker("b", SERVERS);
-        assertThat(cluster.fails("broker add b")).contains("has missed a deletion", "--keep-data");
+        await().untilAsserted(() -> assertThat(cluster.run("cluster").out()).contains("has missed a deletion"));
         assertThat(Roster.read(first.client()).registered()).containsExactly("a");
         cluster.stopBroker("b");
         if (change.startsWith("topic")) {
@@ -135,7 +135,7 @@ class RosterCommandsTest {
             stopGroup("b");
         }
 
-        assertThat(cluster.expect(0, "broker remove b -y").err().contains("--keep-data"))
+        assertThat(cluster.expect(0, "broker remove b -y").err().contains("pharos broker add b"))
                 .isEqualTo(!returns);
 
         assertThat(Roster.read(first.client()).groups().get("b").state())

@@ -75,7 +75,7 @@ class RosterGuideTest {
         cluster.ok("topic delete old -y");
 
         cluster.launchBroker("broker-b");
-        type("The roster", 1);
+        type("When a group returns", 1);
         assertThat(cluster.ok("topic describe old")).contains("broker-b");
     }
 

@@ -6,6 +6,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.nameserver.fellow.Fellows;
 import io.pharos.nameserver.internal.Membership;
 import io.pharos.nameserver.internal.RosterStore;
+import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Connects the roster to the data directory, the peers and the metrics. */
-record RosterSetup(RosterStore store, Membership membership) {
+record RosterSetup(RosterStore store, Membership membership, KvStore kv) {
     /** A burst of registrations costs one write. */
     private static final Duration SAVE_PERIOD = Duration.ofMillis(200);
 
@@ -24,7 +25,13 @@ record RosterSetup(RosterStore store, Membership membership) {
 
     /** {@code disk} may block. A failed write shows as its failing job. */
     static RosterSetup open(
-            Path directory, Routes routes, Fellows peers, NameServerMetrics metrics, Clock clock, Scheduler disk)
+            Path directory,
+            KvStore kv,
+            Routes routes,
+            Fellows peers,
+            NameServerMetrics metrics,
+            Clock clock,
+            Scheduler disk)
             throws IOException {
         RosterStore store = RosterStore.open(directory, FileOps.system(), clock);
         Membership membership = new Membership(store, routes, clock);
@@ -55,7 +62,7 @@ record RosterSetup(RosterStore store, Membership membership) {
                         .filter(group -> group.lostStore() != null)
                         .limit(MAX_SERIES)
                         .forEach(group -> values.call(1, group.cluster(), group.name())));
-        RosterSetup setup = new RosterSetup(store, membership);
+        RosterSetup setup = new RosterSetup(store, membership, kv);
         disk.every(SAVE_PERIOD, () -> {
             membership.evictOutdated();
             setup.save();
@@ -66,6 +73,7 @@ record RosterSetup(RosterStore store, Membership membership) {
     void save() {
         try {
             store.save();
+            membership.outdatedGroups().save(kv);
         } catch (IOException failure) {
             throw new UncheckedIOException("the roster cannot be stored; check the disk", failure);
         }

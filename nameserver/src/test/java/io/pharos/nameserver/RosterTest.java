@@ -134,7 +134,7 @@ public class RosterTest {
             rig.call(new DeleteTopic("orders", "c"));
             assertThat(rig.call(RevisionTest.registration())).satisfies(refusal -> {
                 assertThat(refusal.code()).isEqualTo(ResponseCode.NO_PERMISSION);
-                assertThat(refusal.remark()).contains("empty directory", "--keep-data");
+                assertThat(refusal.remark()).contains("has missed a deletion", "pharos undrain");
             });
         }
     }

@@ -105,7 +105,7 @@ class ApacheAclTest {
         withAccounts("other", Broker.Kind.PHAROS, admin + "  - {accessKey: billing, secretKey: billing-secret}\n");
         assertThat(pharos("doctor", "operator"))
                 .contains("billing (only on other)", "the same ACL 1.0 files")
-                .doesNotContain("copy-metadata FROM TO");
+                .doesNotContain("copy-metadata");
     }
 
     private void withAccounts(String name, Broker.Kind kind, String accounts) throws Exception {

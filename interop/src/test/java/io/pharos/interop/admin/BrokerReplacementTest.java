@@ -3,9 +3,9 @@ package io.pharos.interop.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
-import io.pharos.admin.internal.drain.MetadataCopy;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.interop.agent.WorkloadAgent;
 import io.pharos.interop.peer.Broker;
@@ -93,7 +93,7 @@ class BrokerReplacementTest {
         Workload workload =
                 lab.workload(scenario.clients(), nameServer.address(), TOPIC, scenario.routeRefreshSeconds() * 1000);
         await().until(() -> workload.counts().acknowledged() > 1_000);
-        MetadataCopy.copy(old, fresh, false).requireComplete();
+        CatchUp.from(Roster.read(client), old, fresh).run().requireComplete();
         Fixtures.awaitWritable(fresh, TOPIC);
 
         String[] command = {

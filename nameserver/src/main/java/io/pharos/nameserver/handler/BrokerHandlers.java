@@ -66,7 +66,7 @@ final class BrokerHandlers {
     CompletionStage<Reply> deleteTopic(DeleteTopic request, Exchange exchange) {
         String cluster = request.clusterName();
         return routes.deleteTopic(request.topic(), cluster).thenApply(removed -> {
-            membership.topicDeleted(cluster);
+            membership.topicDeleted(request.topic(), cluster);
             if (!removed.isEmpty()) {
                 Audit.changed(
                         "topic deleted",

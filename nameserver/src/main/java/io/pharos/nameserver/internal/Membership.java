@@ -11,6 +11,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
+import io.pharos.protocol.internal.roster.RefusedBroker;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ public final class Membership {
     private final Routes routes;
     private final Renames renames;
     private final Clock clock;
+    private final OutdatedGroups outdatedGroups;
 
     /** Keeps an eviction from finding a new store in the routes before the roster has recorded it. */
     private final ReadWriteLock admission = new ReentrantReadWriteLock();
@@ -55,6 +58,7 @@ public final class Membership {
         this.clock = clock;
         duplicates = new DuplicateBrokers(clock);
         renames = new Renames(roster, routes, clock, this::unregister);
+        outdatedGroups = new OutdatedGroups(clock);
     }
 
     /** Runs a registration, unless it is a clone's or brings back the data of an outdated group, and records it. */
@@ -76,12 +80,7 @@ public final class Membership {
                 && (outdated.stores().containsValue(store)
                         || content.topics().keySet().stream()
                                 .anyMatch(topic -> !SystemTopicNames.contains(topic, broker.cluster(), name)))) {
-            throw new RequestFailed(
-                    ResponseCode.NO_PERMISSION,
-                    "broker " + Quoted.bounded(name)
-                            + " has missed a deletion or a change of rights since it was drained or"
-                            + " removed; start it with an empty directory, or accept its old data with 'pharos broker add "
-                            + Quoted.bounded(name) + " --keep-data'");
+            throw outdatedGroups.refuse(broker);
         }
         T result;
         admission.readLock().lock();
@@ -166,9 +165,25 @@ public final class Membership {
     }
 
     /** A topic of a cluster, or for null of all, has been deleted. */
-    public void topicDeleted(@Nullable String cluster) {
-        roster.missedDeletion(group -> routes.group(group.name()) == null
-                && (cluster == null || cluster.isEmpty() || cluster.equals(group.cluster())));
+    public void topicDeleted(String topic, @Nullable String cluster) {
+        Predicate<RosterEntry> isAbsent = group -> routes.group(group.name()) == null
+                && (cluster == null || cluster.isEmpty() || cluster.equals(group.cluster()));
+        roster.missedDeletion(isAbsent);
+        roster.groups().stream()
+                .filter(group -> isOutdated(group.name())
+                        && isAbsent.test(group)
+                        && !group.replicas().isEmpty())
+                .forEach(group -> outdatedGroups.missedDeletion(group.name(), topic));
+    }
+
+    private boolean isOutdated(String name) {
+        return roster.find(name)
+                .filter(group -> group.state() == RosterEntry.State.OUTDATED)
+                .isPresent();
+    }
+
+    public OutdatedGroups outdatedGroups() {
+        return outdatedGroups;
     }
 
     /** The member or running group that has a replica at an address; null for none. */
@@ -194,7 +209,13 @@ public final class Membership {
 
     /** Handles GET_BROKER_ROSTER. */
     public Reply list() {
-        return Reply.ok(new BrokerRoster(roster.groups(), duplicates(), renames.clones()).encode());
+
+        List<RefusedBroker> refused = outdatedGroups.refused().stream()
+                .filter(broker -> isOutdated(broker.name()))
+                .toList();
+        return Reply.ok(
+                refused.isEmpty() ? ExtFields.EMPTY : ExtFields.of(RefusedBroker.FIELD, RefusedBroker.format(refused)),
+                new BrokerRoster(roster.groups(), duplicates(), renames.clones()).encode());
     }
 
     /** Handles CHANGE_BROKER_ROSTER. Blocks on disk I/O. */

@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The users of one broker. Works on Pharos, and on Apache RocketMQ with ACL 2.0. */
 public record BrokerUsers(AdminClient client, String address) {
@@ -71,6 +73,28 @@ public record BrokerUsers(AdminClient client, String address) {
     /** False for an account of a file, which each broker has for itself. */
     public static boolean isUser(UserDetails details) {
         return !Set.of("credentials", "aclEnable").contains(details.source());
+    }
+
+    /** In what two brokers differ on a user; null if in nothing that their lists show. */
+    public static @Nullable String difference(UserDetails one, UserDetails other) {
+        if (!one.user().equals(other.user())) {
+            return "type or status";
+        }
+        if (!Set.copyOf(one.entries()).equals(Set.copyOf(other.entries()))) {
+            return "rights";
+        }
+        return haveComparableSecrets(one, other) && !Objects.equals(one.secretCheck(), other.secretCheck())
+                ? "secret"
+                : null;
+    }
+
+    /** Whether two lists have checks of a secret that were made with the same key. */
+    public static boolean haveComparableSecrets(UserDetails one, UserDetails other) {
+        String check = one.secretCheck();
+        String otherCheck = other.secretCheck();
+        return check != null
+                && otherCheck != null
+                && otherCheck.startsWith(check.substring(0, check.lastIndexOf(':') + 1));
     }
 
     /** The names in a {@link #list} that are credentials of servers or operators. */
@@ -182,6 +206,24 @@ public record BrokerUsers(AdminClient client, String address) {
         if (!entries.isEmpty()) {
             client.call(address, new PutAcl(false, new Acl(details.name(), entries)));
         }
+    }
+
+    /** Makes a user equal to an {@linkplain #export exported} one, whether or not it exists. */
+    public void overwrite(UserDetails details) {
+        if (add(new AddUser(details, true, true)) != Added.DIFFERENT) {
+            return;
+        }
+        // Apache RocketMQ and Pharos before 1.2 replace no user in one request.
+        if (details.user().password() != null) {
+            replace(details);
+        } else {
+            delete(details.name());
+            add(details);
+        }
+    }
+
+    public void delete(String name) {
+        client.call(address, UserRequest.of(UserRequest.Kind.DELETE, name));
     }
 
     /** Throws if the user does not exist. */

@@ -90,7 +90,12 @@ final class AbsentGroups {
                 members.change(
                         new ChangeBrokerRoster(name, isDisputed ? RosterEntry.State.OUTDATED : null, null, true));
             }
-            MissedChanges.read(members, name).add(plan.missed());
+            MissedChanges missed = MissedChanges.read(members, name);
+            // Pharos 1.1.0 has marked it without a record, so these records will never be complete.
+            if (members.isOutdated(name) && members.unreachable().isEmpty() && missed.isEmpty()) {
+                missed.markIncomplete();
+            }
+            missed.add(plan.missed());
         } catch (AdminException unrecorded) {
             failures.add(unrecorded.on(name));
         }

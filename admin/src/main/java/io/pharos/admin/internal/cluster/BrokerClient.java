@@ -296,6 +296,13 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 group.others());
     }
 
+    /** The attributes of a request that replaces all attributes of a topic or group. */
+    public static Map<String, String> attributeEdits(Map<String, String> before, Map<String, String> after) {
+        Map<String, String> edits = new TreeMap<>(additions(after));
+        before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(key -> edits.put("-" + key, ""));
+        return edits;
+    }
+
     private static Map<String, String> additions(Map<String, String> attributes) {
         return attributes.entrySet().stream()
                 .collect(Collectors.toMap(entry -> "+" + entry.getKey(), Map.Entry::getValue));

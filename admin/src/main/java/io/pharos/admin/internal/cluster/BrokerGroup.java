@@ -60,6 +60,11 @@ public record BrokerGroup(
         return replicas.stream().anyMatch(Replica::isRegistered);
     }
 
+    /** Whether any replica runs, even one that the name servers refuse. */
+    public boolean isRunning() {
+        return replicas.stream().anyMatch(replica -> replica.state() != Replica.State.DOWN);
+    }
+
     /** Whether it has a controller, or runs and has or lacks slaves. */
     public boolean isReplicated() {
         return !controllers.isEmpty()

@@ -5,8 +5,10 @@ import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,14 @@ public record BrokerRuntime(KeyValues stats) {
     /** How long a read-only Pharos broker still accepts producers. */
     public Duration graceLeft() {
         return Duration.ofMillis(stats.number(RuntimeKeys.PERMISSION_GRACE_MILLIS_LEFT));
+    }
+
+    /** The keys that its group has changed at run time. Apache RocketMQ and Pharos before 1.2 report none. */
+    public Set<String> changedSettings() {
+        return stats.values()
+                .getOrDefault(RuntimeKeys.CHANGED_SETTINGS, "")
+                .lines()
+                .collect(Collectors.toSet());
     }
 
     public long bootMillis() {

@@ -14,7 +14,6 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
@@ -91,6 +90,9 @@ public record ClusterSnapshot(
         Set<String> names = new TreeSet<>(registrations.keySet());
         names.addAll(absent.keySet());
         roster.missing(Scope.ALL).forEach(group -> names.add(group.name()));
+        if (searchAbsent) {
+            roster.refused().forEach(broker -> names.add(broker.name()));
+        }
         Map<String, BrokerGroup> groups = client.map(names, name -> {
             List<Registered> own = processes.getOrDefault(name, List.of());
             List<String> controllers = absent.containsKey(name)
@@ -99,9 +101,7 @@ public record ClusterSnapshot(
             return new GroupSources(
                             name,
                             own,
-                            roster.find(name)
-                                    .<Map<Long, String>>map(RosterEntry::replicas)
-                                    .orElse(Map.of()),
+                            roster.lastAddressesOf(name),
                             own.isEmpty() ? absent.get(name) : admin.decided(voters, controllers, name))
                     .describe(
                             roster.clusterOf(name),
@@ -168,10 +168,10 @@ public record ClusterSnapshot(
         return AdminClient.attempt(name, label -> Report.read(BrokerClient.at(client, label, address), isMaster));
     }
 
-    /** The groups that are expected to serve. A drained or removed one is among them only while it is registered. */
+    /** The groups that are expected to serve. A drained or removed one is among them only while it runs. */
     public List<BrokerGroup> members() {
         return groups.stream()
-                .filter(group -> group.hasRegisteredReplica() || !roster.isRetired(group.name()))
+                .filter(group -> group.isRunning() || !roster.isRetired(group.name()))
                 .toList();
     }
 

@@ -15,16 +15,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Reads and changes the configuration of running servers. */
 public final class ConfigAdmin {
     private static final String NAME_SERVERS_KEY = "namesrvAddr";
 
+    private static final Set<String> OWN_KEYS = Set.of(
+            NAME_SERVERS_KEY,
+            BrokerClient.PERMISSION_KEY,
+            "brokerIP1",
+            "listenPort",
+            "advertisedPort",
+            "zoneName",
+            "regionId");
+
     private final AdminClient client;
 
     public ConfigAdmin(AdminClient client) {
         this.client = client;
+    }
+
+    /** Whether broker groups should agree on a setting that can change at run time. The others describe one machine, or a drain. */
+    public static boolean isClusterWide(String key) {
+        return !OWN_KEYS.contains(key);
     }
 
     /** The values of these keys on brokers; all values if {@code keys} is empty. */

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets, lifts and lists fences (stop-writes) on every name server. */
 public final class FenceAdmin {
+    /** The reason of the fence that a drain sets. */
+    public static final String DRAIN = "drain";
+
     private static final int UNSUPPORTED = ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
 
     private final AdminClient client;
@@ -46,6 +49,10 @@ public final class FenceAdmin {
             @Nullable Instant expires) {
         public boolean isOn(@Nullable String otherBroker, @Nullable String otherTopic) {
             return Objects.equals(broker, otherBroker) && Objects.equals(topic, otherTopic);
+        }
+
+        public boolean isOfDrain(String drained) {
+            return isOn(drained, null) && reason.equals(DRAIN);
         }
     }
 
@@ -104,10 +111,20 @@ public final class FenceAdmin {
             present.requireComplete();
             throw new AdminException(AdminException.Kind.NOT_FOUND, "there is no such fence; see 'pharos fence list'");
         }
-        return ChangeExecutor.run(ChangePlan.onNameServers(
-                client,
-                address ->
-                        Step.of(() -> liftAt(address, broker, topic)).verifiedBy(() -> !has(address, broker, topic))));
+        return ChangeExecutor.run(ChangePlan.onNameServers(client, address -> lifting(address, broker, topic)));
+    }
+
+    /** Lifts a drain's fence wherever it is. */
+    public void liftDrainFence(String broker) {
+        List<String> fenced = list(client.nameServers()).value().stream()
+                .filter(fence -> fence.isOfDrain(broker))
+                .map(Fence::nameServer)
+                .toList();
+        ChangeExecutor.require(ChangePlan.onServers(client, fenced, address -> lifting(address, broker, null)));
+    }
+
+    private Step lifting(String address, @Nullable String broker, @Nullable String topic) {
+        return Step.of(() -> liftAt(address, broker, topic)).verifiedBy(() -> !has(address, broker, topic));
     }
 
     private String liftAt(String address, @Nullable String broker, @Nullable String topic) {

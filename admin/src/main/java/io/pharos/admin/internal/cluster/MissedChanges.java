@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,16 +60,24 @@ public record MissedChanges(AdminClient client, String broker, Map<String, Map<S
         return keys().allMatch(DRAINED::equals);
     }
 
-    public boolean hasOverflowed() {
-        return values(Subject.OVERFLOW).findAny().isPresent();
+    public boolean isIncomplete() {
+        return values(Subject.INCOMPLETE).findAny().isPresent();
     }
 
     boolean hasRemovals() {
-        return hasOverflowed()
+        return keys().anyMatch(MissedChanges::isRemoval);
+    }
+
+    private static boolean isRemoval(String key) {
+        return key.equals(Subject.INCOMPLETE)
                 || Stream.of(Subject.Type.values())
                         .map(type -> type.of(""))
-                        .filter(Subject::isRemoval)
-                        .anyMatch(prefix -> keys().anyMatch(key -> key.startsWith(prefix.key())));
+                        .anyMatch(prefix -> prefix.isRemoval() && key.startsWith(prefix.key()));
+    }
+
+    /** Whether another subject was recorded since an earlier reading. */
+    public boolean hasMoreThan(MissedChanges earlier) {
+        return !earlier.keys().collect(Collectors.toSet()).containsAll(keys().toList());
     }
 
     /** The end of a drain. {@code differences} are the keys of the subjects in which the group differed on purpose. */
@@ -91,19 +100,37 @@ public record MissedChanges(AdminClient client, String broker, Map<String, Map<S
                         .collect(Collectors.joining(" "))));
     }
 
+    void markIncomplete() {
+        write((address, table) -> put(address, Subject.INCOMPLETE, "0"));
+    }
+
     void add(Map<Subject, Long> changes) {
         write((address, table) -> changes.forEach((subject, millis) -> {
             boolean fits = table.size() < Subject.MAX_RECORDS || table.containsKey(subject.key());
             put(
                     address,
-                    fits ? subject.key() : Subject.OVERFLOW,
+                    fits ? subject.key() : Subject.INCOMPLETE,
                     Long.toString(Math.max(millis, timeOf(subject).orElse(0L))));
         }));
     }
 
-    /** Deletes the records that were read. */
-    public void clear() {
-        write((address, table) -> table.keySet()
+    /** Deletes the records of changes that were read. */
+    public void clearChanges() {
+        clear(key -> !key.equals(DRAINED));
+    }
+
+    /** For a running member, these are left over from an earlier absence. */
+    public void clearRemovals() {
+        clear(MissedChanges::isRemoval);
+    }
+
+    public void clearDrained() {
+        clear(DRAINED::equals);
+    }
+
+    private void clear(Predicate<String> keys) {
+        write((address, table) -> table.keySet().stream()
+                .filter(keys)
                 .forEach(key -> client.call(address, new DeleteKvConfig(Subject.namespace(broker), key))));
     }
 

@@ -6,10 +6,11 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
+import io.pharos.protocol.internal.roster.RefusedBroker;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.RosterEntry.State;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -43,7 +45,8 @@ public record Roster(
         Map<String, BrokerRoster> rosters,
         SortedMap<String, BrokerData> registrations,
         SortedMap<String, RosterEntry> groups,
-        List<BrokerRoster.Duplicate> duplicates) {
+        List<BrokerRoster.Duplicate> duplicates,
+        List<RefusedBroker> refused) {
     public static Roster read(AdminClient client) {
         return read(client, client.nameServers());
     }
@@ -51,16 +54,15 @@ public record Roster(
     public static Roster read(AdminClient client, List<String> addresses) {
         Partial<Map<String, ClusterInfo>> views = views(client, addresses);
         Map<String, BrokerRoster> rosters = new TreeMap<>();
-        client.gather(
-                        views.value().keySet(),
-                        address -> client.find(
-                                address,
-                                new GetBrokerRoster(),
-                                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                                BrokerRoster::decode))
+        Set<RefusedBroker> refused = ConcurrentHashMap.newKeySet();
+        client.gather(views.value().keySet(), address -> {
+                    Command response = client.call(address, new GetBrokerRoster());
+                    refused.addAll(RefusedBroker.parse(response.ext().get(RefusedBroker.FIELD)));
+                    return AdminClient.decode(address, response.body(), BrokerRoster::decode);
+                })
                 .value()
-                .forEach((address, roster) -> roster.ifPresent(found -> rosters.put(address, found)));
-        return of(client, views, rosters);
+                .forEach(rosters::put);
+        return of(client, views, rosters, List.copyOf(refused));
     }
 
     /** Reads the members until they meet a condition, and returns the last reading. */
@@ -74,7 +76,10 @@ public record Roster(
     }
 
     private static Roster of(
-            AdminClient client, Partial<Map<String, ClusterInfo>> views, Map<String, BrokerRoster> rosters) {
+            AdminClient client,
+            Partial<Map<String, ClusterInfo>> views,
+            Map<String, BrokerRoster> rosters,
+            List<RefusedBroker> refused) {
         SortedMap<String, BrokerData> registrations = new TreeMap<>();
         views.value()
                 .values()
@@ -94,7 +99,8 @@ public record Roster(
                 rosters.values().stream()
                         .flatMap(roster -> roster.duplicates().stream())
                         .distinct()
-                        .toList());
+                        .toList(),
+                refused);
     }
 
     /** Throws if no name server has responded. */
@@ -115,7 +121,13 @@ public record Roster(
     /** The registered broker with this name or master address. */
     public BrokerClient broker(String nameOrAddress) {
         List<BrokerClient> brokers = brokers();
-        if (groups.containsKey(nameOrAddress) && !registrations.containsKey(nameOrAddress)) {
+        clones().stream()
+                .filter(clone -> clone.name().equals(nameOrAddress) && !registrations.containsKey(nameOrAddress))
+                .findFirst()
+                .ifPresent(clone -> {
+                    throw AdminException.rejected(clone.problem() + "; " + clone.remedy());
+                });
+        if (!lastAddressesOf(nameOrAddress).isEmpty() && !registrations.containsKey(nameOrAddress)) {
             throw new AdminException(
                     AdminException.Kind.NOT_FOUND,
                     isMember(nameOrAddress)
@@ -125,6 +137,14 @@ public record Roster(
                                     + nameOrAddress + "'");
         }
         return Scope.named(brokers, nameOrAddress);
+    }
+
+    /** The brokers that are refused, because they have a copy of the store of another group. */
+    public List<BrokerRoster.Clone> clones() {
+        return rosters.values().stream()
+                .flatMap(roster -> roster.clones().stream())
+                .distinct()
+                .toList();
     }
 
     /** The groups of which any name server lists a replica now. */
@@ -163,6 +183,17 @@ public record Roster(
     /** Whether a retired group has missed a change that takes rights or data away, so that the name servers refuse its store. */
     public boolean isOutdated(String name) {
         return find(name).filter(group -> group.state() == State.OUTDATED).isPresent();
+    }
+
+    /** The last known addresses of a group by broker id, whether or not it is registered. */
+    public Map<Long, String> lastAddressesOf(String name) {
+        Map<Long, String> addresses = new TreeMap<>();
+        refused.stream()
+                .filter(broker -> broker.name().equals(name))
+                .forEach(broker -> addresses.put(broker.id(), broker.address()));
+        return addresses.isEmpty()
+                ? find(name).<Map<Long, String>>map(RosterEntry::replicas).orElse(Map.of())
+                : addresses;
     }
 
     /** Whether the members are known, so that the other name servers are not needed to find them. */
@@ -216,9 +247,12 @@ public record Roster(
         return "start its brokers, or go on without it: 'pharos broker remove " + missing + "'";
     }
 
-    /** Takes a member that is down off the roster. Returns whether it has missed a change, so that its store must not return. */
+    /** Takes a member that is down off the roster. Returns whether it has missed a change, so that it is outdated. */
     public boolean remove(String name) {
         boolean isOutdated = find(name).filter(RosterEntry::missedChange).isPresent();
+        if (!isOutdated) {
+            MissedChanges.read(this, name).clearRemovals();
+        }
         set(name, isOutdated ? State.OUTDATED : State.RETIRED);
         return isOutdated;
     }

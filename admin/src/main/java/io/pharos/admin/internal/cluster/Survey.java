@@ -44,7 +44,7 @@ public record Survey<T>(Roster members, Scope scope, Map<BrokerClient, T> value,
 
     /** The broker with this name or master address, for an operation that concerns no other. */
     public static BrokerClient one(AdminClient client, String nameOrAddress) {
-        return Roster.read(client).broker(nameOrAddress);
+        return of(client, Scope.ALL, BrokerClient::ref).members.broker(nameOrAddress);
     }
 
     /**

@@ -19,11 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds broker groups of one cluster that decide differently, and access control that protects less than it seems to. */
 final class AccessChecks {
@@ -161,7 +159,7 @@ final class AccessChecks {
                     UserDetails two = actual.get(name);
                     String difference = one == null || two == null
                             ? "only on " + (one == null ? other : first).name()
-                            : difference(one, two);
+                            : BrokerUsers.difference(one, two);
                     return Stream.ofNullable(difference).map(what -> name + " (" + what + ")");
                 })
                 .toList();
@@ -169,35 +167,23 @@ final class AccessChecks {
                 .noneMatch(BrokerUsers::isUser);
         return differences.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        finding(
-                                other.name(),
-                                "its users differ from those of " + first.name() + ": "
-                                        + Examples.of(differences, MAX_EXAMPLES),
-                                inFiles
-                                        ? "give all brokers aclEnable=true and the same ACL 1.0 files; no command copies their accounts"
-                                        : "copy missing users with 'pharos broker copy-metadata FROM TO'; for the others, repeat the last 'pharos user' or 'pharos acl' command"));
+                : Optional.of(finding(
+                        other.name(),
+                        "its users differ from those of " + first.name() + ": "
+                                + Examples.of(differences, MAX_EXAMPLES),
+                        inFiles
+                                ? "give all brokers aclEnable=true and the same ACL 1.0 files; no command copies their accounts"
+                                : "repeat the last 'pharos user' or 'pharos acl' command, or copy missing users with 'pharos broker copy-metadata "
+                                        + (expected.keySet().containsAll(actual.keySet())
+                                                ? first + " " + other
+                                                : other + " " + first)
+                                        + "'"));
     }
 
     private static Map<String, UserDetails> byName(List<UserDetails> users) {
         return users.stream()
                 .filter(user -> !user.source().equals("credentials"))
                 .collect(Collectors.toMap(UserDetails::name, user -> user, (first, second) -> first, TreeMap::new));
-    }
-
-    private static @Nullable String difference(UserDetails one, UserDetails other) {
-        if (!one.user().equals(other.user())) {
-            return "type or status";
-        }
-        if (!Set.copyOf(one.entries()).equals(Set.copyOf(other.entries()))) {
-            return "rights";
-        }
-        String check = one.secretCheck();
-        String otherCheck = other.secretCheck();
-        boolean sameKey = check != null
-                && otherCheck != null
-                && otherCheck.startsWith(check.substring(0, check.lastIndexOf(':') + 1));
-        return sameKey && !Objects.equals(check, otherCheck) ? "secret" : null;
     }
 
     private static Finding finding(String subject, String problem, String remedy) {

@@ -69,7 +69,9 @@ public final class Doctor {
                     "no broker is registered",
                     "start one with 'pharos broker -n ADDRESSES'"));
         }
-        cluster.fences().forEach(fence -> findings.add(fenced(fence, brokers)));
+        cluster.fences().stream()
+                .filter(fence -> !isLeftByDrain(roster, fence))
+                .forEach(fence -> findings.add(fenced(fence, brokers)));
         Partial<Map<String, Set<String>>> contents = client.gather(
                 roster.views().keySet(),
                 address -> contents(address, requireNonNull(roster.views().get(address)), cluster.fences()));
@@ -86,19 +88,14 @@ public final class Doctor {
         }
         List<BrokerClient> responding = List.copyOf(masters.keySet());
         findings.addAll(QuotaChecks.examine(client, responding));
-        Partial<Map<BrokerClient, List<Finding>>> examined = client.gather(
-                responding,
-                broker -> Stream.concat(
-                                StorageChecks.examine(
-                                        broker,
-                                        requireNonNull(masters.get(broker)).config())
-                                        .stream(),
-                                GroupChecks.examine(broker).stream())
-                        .toList());
+        Partial<Map<BrokerClient, List<Finding>>> examined =
+                client.gather(responding, broker -> examineMaster(broker, requireNonNull(masters.get(broker))));
         examined.value().values().forEach(findings::addAll);
         Partial<List<Finding>> access = AccessChecks.examine(client, responding);
         findings.addAll(access.value());
-        findings.addAll(ReplicationChecks.examine(cluster.groups(), cluster.controllers()));
+        findings.addAll(examineReplication(cluster));
+        findings.addAll(NetworkChecks.examine(cluster));
+        findings.addAll(DriftChecks.examine(cluster, masters));
         findings.addAll(MirrorChecks.examine(client, cluster));
         findings.addAll(MemberChecks.examine(client, roster, responding));
         examined.plus(cluster.failures().stream()
@@ -111,11 +108,36 @@ public final class Doctor {
         return findings.stream().distinct().toList();
     }
 
+    /** A group that is refused as outdated has a finding of its own. */
+    private List<Finding> examineReplication(ClusterSnapshot cluster) {
+        return ReplicationChecks.examine(
+                cluster.members().stream()
+                        .filter(group -> !DriftChecks.isRefused(cluster.roster(), group))
+                        .toList(),
+                cluster.controllers(),
+                client::lacksAlias);
+    }
+
+    private static List<Finding> examineMaster(BrokerClient broker, Report report) {
+        return Stream.concat(
+                        StorageChecks.examine(broker, report.config()).stream(), GroupChecks.examine(broker).stream())
+                .toList();
+    }
+
+    /** The fence of a group that was drained and stopped holds up no producer. It ends when a group returns under that name. */
+    private static boolean isLeftByDrain(Roster roster, FenceAdmin.Fence fence) {
+        String broker = String.valueOf(fence.broker());
+        return fence.isOfDrain(broker)
+                && roster.isRetired(broker)
+                && !roster.registered().contains(broker);
+    }
+
     private static List<Finding> examineGroup(ClusterSnapshot cluster, BrokerGroup group, @Nullable String master) {
         List<Finding> findings = new ArrayList<>();
         String name = group.name();
         if (master != null
                 && isLocal(master)
+                && !cluster.roster().client().hasAlias(master)
                 && cluster.roster().views().keySet().stream().noneMatch(Doctor::isLocal)) {
             findings.add(new Finding(
                     Check.ADVERTISED_ADDRESS,
@@ -130,6 +152,9 @@ public final class Doctor {
                 findings.addAll(store(subject, report.runtime(), report.config()));
             } else if (replica.state() == Replica.State.DENIED) {
                 findings.add(Finding.denied(name, String.valueOf(replica.problem())));
+            } else if (replica.state() == Replica.State.UNREACHABLE
+                    && cluster.roster().client().lacksAlias(replica.address())) {
+                findings.add(NetworkChecks.unreachableReplica(name, replica.address()));
             } else if (replica.state() == Replica.State.UNREACHABLE) {
                 findings.add(
                         new Finding(

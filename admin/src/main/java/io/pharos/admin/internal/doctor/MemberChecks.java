@@ -11,6 +11,8 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Finds broker groups that differ from each other, or from what the roster has recorded. */
 final class MemberChecks {
@@ -37,15 +40,10 @@ final class MemberChecks {
                                 + " both have this name and id " + pair.id()
                                 + ", so the routes alternate between their stores",
                         "give one of them another brokerName, and restart it")));
-        roster.groups().values().stream()
-                .filter(group -> group.state() == RosterEntry.State.OUTDATED
-                        && roster.registered().contains(group.name()))
-                .forEach(group -> findings.add(new Finding(
-                        Check.DRIFT,
-                        group.name(),
-                        "is registered, although it has missed a deletion or a change of rights",
-                        "stop it and start it with an empty directory, or run 'pharos broker add " + group.name()
-                                + " --keep-data'")));
+
+        roster.clones()
+                .forEach(clone -> findings.add(
+                        new Finding(Check.DUPLICATE_BROKER, clone.name(), clone.problem(), clone.remedy())));
         roster.groups().values().forEach(group -> replacedStore(group).ifPresent(findings::add));
         findings.addAll(drift(client, brokers, "topic", MemberChecks::topicsOf));
         findings.addAll(drift(client, brokers, "group", MemberChecks::groupsOf));
@@ -119,13 +117,39 @@ final class MemberChecks {
                                 Check.DRIFT,
                                 name,
                                 "the " + type + " differs between broker groups: " + String.join("; ", differences),
-                                "run 'pharos " + type + " update " + name + "' with the right settings"));
+                                remedy(type, name, byBroker)));
                     }
                 }));
         return findings;
     }
 
-    private static List<String> differences(Map<String, Map<String, String>> byBroker) {
+    /** Proposes the settings that most groups have. An attribute cannot be removed, so one that any group has is set on all. */
+    private static String remedy(String type, String name, Map<String, Map<String, String>> byBroker) {
+        StringBuilder command = new StringBuilder("pharos " + type + " update " + name);
+        byBroker.values().stream()
+                .flatMap(settings -> settings.keySet().stream())
+                .distinct()
+                .sorted()
+                .forEach(key -> {
+                    List<String> values = byBroker.values().stream()
+                            .flatMap(settings -> Stream.ofNullable(settings.get(key)))
+                            .toList();
+                    String value =
+                            Collections.max(values, Comparator.comparing(each -> Collections.frequency(values, each)));
+                    if (Collections.frequency(values, value) < byBroker.size()) {
+                        command.append(
+                                switch (key) {
+                                    case "permission" -> " --permission " + value;
+                                    case "ordered" -> value.equals("true") ? " --ordered" : " --no-ordered";
+                                    case "retries" -> " --max-retries " + value;
+                                    default -> " --attribute " + key + "=" + value;
+                                });
+                    }
+                });
+        return "run '" + command + "', or the same with other values";
+    }
+
+    static List<String> differences(Map<String, Map<String, String>> byBroker) {
         Set<String> keys = new TreeSet<>();
         byBroker.values().forEach(settings -> keys.addAll(settings.keySet()));
         List<String> differences = new ArrayList<>();

@@ -42,14 +42,25 @@ final class QuotaChecks {
                     .sorted()
                     .toList();
             if (!missing.isEmpty()) {
-                findings.add(
-                        new Finding(
-                                Finding.Check.QUOTAS_DIFFER,
-                                broker,
-                                "lacks quotas that other brokers have: " + Examples.of(missing, MAX_EXAMPLES),
-                                "see 'pharos quota list', and repeat 'pharos quota set' or 'pharos quota delete' for all brokers"));
+                findings.add(new Finding(
+                        Finding.Check.QUOTAS_DIFFER,
+                        broker,
+                        "lacks quotas that other brokers have: " + Examples.of(missing, MAX_EXAMPLES),
+                        remedy(broker, byBroker)));
             }
         });
         return findings;
+    }
+
+    private static String remedy(String broker, Map<String, Set<Quota>> byBroker) {
+        Set<Quota> own = byBroker.getOrDefault(broker, Set.of());
+        return "see 'pharos quota list', and repeat 'pharos quota set' or 'pharos quota delete' for all brokers"
+                + byBroker.entrySet().stream()
+                        .filter(other -> other.getValue().size() > own.size()
+                                && other.getValue().containsAll(own))
+                        .findFirst()
+                        .map(other -> "; or copy all that it lacks with 'pharos broker copy-metadata " + other.getKey()
+                                + " " + broker + "'")
+                        .orElse("");
     }
 }

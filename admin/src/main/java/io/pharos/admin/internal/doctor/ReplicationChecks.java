@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Finds faults in replicated groups and their controllers. */
 final class ReplicationChecks {
@@ -23,12 +24,16 @@ final class ReplicationChecks {
 
     private ReplicationChecks() {}
 
-    static List<Finding> examine(List<BrokerGroup> groups, List<ControllerAdmin.Voter> controllers) {
+    /** {@code lacksAlias} is whether a server may be unreachable only because the caller is in another network. */
+    static List<Finding> examine(
+            List<BrokerGroup> groups, List<ControllerAdmin.Voter> controllers, Predicate<String> lacksAlias) {
         List<Finding> findings = new ArrayList<>();
         for (ControllerAdmin.Voter voter : controllers) {
             String problem = voter.problem();
             if (voter.deniesCaller()) {
                 findings.add(Finding.denied(voter.address(), String.valueOf(problem)));
+            } else if (voter.role() == ControllerAdmin.Role.FAILED && lacksAlias.test(voter.address())) {
+                findings.add(NetworkChecks.unreachableController(voter.address()));
             } else if (problem != null) {
                 findings.add(new Finding(
                         Check.CONTROLLER,
@@ -47,7 +52,8 @@ final class ReplicationChecks {
             if (!group.hasRegisteredReplica() || !group.isReplicated()) {
                 continue;
             }
-            Optional<Finding> noLeader = leader(group, controllers);
+            Optional<Finding> noLeader = leader(group, controllers)
+                    .filter(finding -> group.controllers().stream().noneMatch(lacksAlias));
             noLeader.ifPresent(findings::add);
             findings.addAll(missingMembers(group));
             if (sends.status() == Verdict.Status.NO_MASTER) {
@@ -57,7 +63,9 @@ final class ReplicationChecks {
             }
             for (Replica replica : group.replicas()) {
                 tooOld(group, replica).ifPresent(findings::add);
-                replica(group, replica).ifPresent(findings::add);
+                if (replica.state() != Replica.State.UNREACHABLE || !lacksAlias.test(replica.address())) {
+                    replica(group, replica).ifPresent(findings::add);
+                }
                 log(group, replica).ifPresent(findings::add);
             }
         }
@@ -111,7 +119,7 @@ final class ReplicationChecks {
         String controlled = diskPreventsElection
                 ? "free or repair the disks of its sync state set, and start the members that are down; a replica whose disk rejects sends is not elected"
                 : "start the members of its sync state set; if they are lost, run 'pharos broker elect " + group.name()
-                        + " --force', which picks the best log and shows what would be lost";
+                        + forcedElection(group);
         if (!hasLeader) {
             controlled = "start a majority of the controllers, which then elect one";
         }
@@ -120,6 +128,17 @@ final class ReplicationChecks {
                 group.name(),
                 "has no master, so it accepts no messages",
                 group.controllers().isEmpty() ? fixedRoles : controlled);
+    }
+
+    /** The command chooses no empty replica by itself. */
+    private static String forcedElection(BrokerGroup group) {
+        List<Replica> running =
+                group.replicas().stream().filter(Replica::isRegistered).toList();
+        return running.stream().map(Replica::log).allMatch(log -> log != null && !log.hasRecords())
+                ? " --force --replica " + running.get(0).id()
+                        + "', which starts the group empty, and then 'pharos broker add " + group.name()
+                        + " --accept-store'"
+                : " --force', which picks the best log and shows what would be lost";
     }
 
     private static Optional<Finding> syncStateSet(BrokerGroup group) {

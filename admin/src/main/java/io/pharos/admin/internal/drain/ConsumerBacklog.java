@@ -40,6 +40,7 @@ final class ConsumerBacklog {
     /** An offline group may have offsets only on other brokers. An unreachable one keeps its last entry. */
     private final Map<String, Set<GroupTopic>> subscriptionsByPeer = new HashMap<>();
 
+    private final List<DeadLetters.Count> deadLetters = new ArrayList<>();
     private boolean reportsLag = true;
 
     ConsumerBacklog(BrokerClient broker, DrainOptions options, PopRetries retries) {
@@ -57,6 +58,7 @@ final class ConsumerBacklog {
      */
     List<Blocker> find(
             Roster members, BrokerSnapshot snapshot, Map<String, List<QueueRange>> queues, List<String> warnings) {
+        deadLetters.clear();
         GroupState groups = snapshot.groups();
         List<Blocker> blockers = new ArrayList<>(readPeers(members));
         Map<String, Set<String>> groupsByTopic = new HashMap<>();
@@ -96,8 +98,7 @@ final class ConsumerBacklog {
             } else if (topic.startsWith(Names.DEAD_LETTERS)) {
                 DeadLetters.Count dead = DeadLetters.count(broker, topic, ranges, groups.offsets());
                 if (dead.pending() > 0) {
-                    warnings.add(dead.pending() + " dead letters stay on the broker; see 'pharos dlq list "
-                            + dead.group() + "'");
+                    deadLetters.add(dead);
                 }
             } else if (!ResourceNames.isSystemTopic(topic, broker.ref())) {
                 blockers.add(Blocker.of(
@@ -108,6 +109,11 @@ final class ConsumerBacklog {
             }
         });
         return blockers;
+    }
+
+    /** The pending dead letters that no group reads, as of the last {@link #find}. */
+    List<DeadLetters.Count> deadLetters() {
+        return deadLetters;
     }
 
     private List<Blocker> readPeers(Roster members) {

@@ -2,18 +2,23 @@ package io.pharos.admin.internal.drain;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
+import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.base.Clock;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.route.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +87,7 @@ public final class Drain {
             }
         }
         options.ignoredGroups().forEach(group -> new GroupAdmin(broker.client()).describe(Scope.ALL, group));
-        return DrainPlan.check(broker);
+        return DrainPlan.checkForGood(broker);
     }
 
     /** Throws if the plan has problems and the drain is not forced. */
@@ -95,10 +100,11 @@ public final class Drain {
 
     /** Drains until the broker is safe to stop or the deadline passes. Writes stay stopped in both cases. A finished drain retires the group in the roster. */
     public DrainStatus run(Duration deadline, Consumer<DrainStatus> progress) throws InterruptedException {
-        requireAllowed(DrainPlan.check(broker));
+        requireAllowed(DrainPlan.checkForGood(broker));
+        boolean isRepeated = !Permissions.canWrite(broker.permission());
         DrainStatus status = poll(this::step, DrainStatus::safeToStop, deadline, progress);
         if (status.safeToStop()) {
-            members().set(broker.name(), RosterEntry.State.RETIRED);
+            retire(isRepeated);
         }
         return status;
     }
@@ -118,6 +124,18 @@ public final class Drain {
     /** Checks once, stops writes wherever they are possible, and hands over. Throws if a change is not permitted. */
     public DrainStatus step() {
         return check(true);
+    }
+
+    /** Without the record, which needs the right to list users, a return repeats only the changes that commands have recorded. */
+    private void retire(boolean isRepeated) {
+        Roster members = members();
+        var unused = AdminClient.attempt(broker, drained -> {
+            if (drained.runtime().supportsDrain()) {
+                CatchUp.recordDrain(members, drained, isRepeated);
+            }
+            return drained;
+        });
+        members.set(broker.name(), RosterEntry.State.RETIRED);
     }
 
     private Roster members() {
@@ -180,7 +198,33 @@ public final class Drain {
                     handover.run(snapshot, routes, producers.remainingQuiet().isEmpty()));
         }
         blockers.addAll(writableBrokers(snapshot, candidates));
+        moveDeadLetters(act && blockers.isEmpty(), blockers, warnings);
         return result(blockers, warnings);
+    }
+
+    /** Dead letters move last, when no consumer can add any. Those that no broker accepts stay, as they hold up no application. */
+    private void moveDeadLetters(boolean act, List<Blocker> blockers, List<String> warnings) {
+        for (DeadLetters.Count dead : backlog.deadLetters()) {
+            String letters = dead.pending() + " dead letters of group " + dead.group();
+            try {
+                if (act) {
+                    new DeadLetters(broker.client()).moveAll(broker, dead.group());
+                }
+                warnings.add(letters
+                        + (act
+                                ? " have moved to another broker"
+                                : " are on the broker; the drain moves them at its end"));
+            } catch (AdminException failure) {
+                if (failure.kind() == AdminException.Kind.UNREACHABLE) {
+                    blockers.add(Blocker.unchecked(
+                            letters,
+                            failure.getMessage() + "; or use --ignore-topic " + Names.DEAD_LETTERS + dead.group()));
+                } else {
+                    warnings.add(dead.pending() + " dead letters stay on the broker: " + failure.getMessage()
+                            + "; see 'pharos dlq list " + dead.group() + "'");
+                }
+            }
+        }
     }
 
     private List<Blocker> writableBrokers(BrokerSnapshot snapshot, List<String> candidates) {

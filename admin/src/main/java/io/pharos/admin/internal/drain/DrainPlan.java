@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.drain;
 
+import io.pharos.admin.internal.cluster.AccessSettings;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
@@ -22,7 +23,17 @@ import java.util.Optional;
 public record DrainPlan(String broker, List<String> problems, List<String> warnings) {
     private static final int MAX_NAMED_TOPICS = 100;
 
+    /** Checks a short stop of writes, as for a restart. */
     public static DrainPlan check(BrokerClient broker) {
+        return check(broker, false);
+    }
+
+    /** Also checks that the brokers which take over the topics protect them as well. */
+    static DrainPlan checkForGood(BrokerClient broker) {
+        return check(broker, true);
+    }
+
+    private static DrainPlan check(BrokerClient broker, boolean checksProtection) {
         Map<String, TopicConfig> topics = broker.topics();
         RouteSnapshot routes = RouteSnapshot.read(broker, topics.keySet());
         if (routes.writable().value().isEmpty()) {
@@ -33,6 +44,21 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
         orphans(broker.ref(), topics, routes).ifPresent(problems::add);
         routes.writable().failures().forEach(failure -> warnings.add(failure.detail()));
         KeyValues config = broker.config();
+        if (checksProtection) {
+            List<BrokerClient> successors = topics.keySet().stream()
+                    .filter(topic -> ResourceNames.isUserTopic(topic, broker.ref()))
+                    .flatMap(topic -> routes.alternatives(topic).stream())
+                    .distinct()
+                    .map(ref -> new BrokerClient(broker.client(), ref))
+                    .toList();
+            broker.client()
+                    .gather(successors, BrokerClient::config)
+                    .value()
+                    .values()
+                    .forEach(other -> new AccessSettings(other)
+                            .refusal(List.of(new AccessSettings(config)), true)
+                            .ifPresent(problems::add));
+        }
         // They cannot be sent once writes have stopped. Each check of the drain has the warnings.
         SavedMessages.find(broker, config, new ArrayList<>())
                 .forEach(saved -> problems.add(saved.subject() + " " + saved.detail()));

@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 
 /** Stops and resumes writes to a broker. Every step is idempotent. */
 public final class StopWrite {
-    private static final String REASON = "drain";
 
     private final BrokerClient broker;
     private final AdminClient client;
@@ -82,7 +81,7 @@ public final class StopWrite {
             }
         } else if (current.get().stream()
                 .noneMatch(fence -> fence.isOn(broker.name(), null) && fence.expires() == null)) {
-            client.call(address, new SetFence(null, broker.name(), null, REASON, null));
+            client.call(address, new SetFence(null, broker.name(), null, FenceAdmin.DRAIN, null));
         }
     }
 

@@ -116,10 +116,10 @@ public final class DeadLetters {
                 })));
     }
 
-    /** Moves a group's pending dead letters from a draining broker to another one, where they stay dead letters. Returns their number. */
-    public long moveAll(BrokerClient draining, String group) {
+    /** Moves a group's pending dead letters from a draining broker to another one, where they stay dead letters.  */
+    public void moveAll(BrokerClient draining, String group) {
         BrokerClient target = targetFor(draining, group);
-        return copyAll(draining, group, cursors(draining, group, false), (record, markResent) -> {
+        copyAll(draining, group, cursors(draining, group, false), (record, markResent) -> {
             try {
                 Resender.repeat(target, Names.DEAD_LETTERS + group, 0, record, Map.of())
                         .verifyDurable();

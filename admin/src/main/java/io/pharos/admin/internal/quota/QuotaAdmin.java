@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Sets, lists and deletes quotas. Each broker group stores its own, so a change goes to all of them. */
 public final class QuotaAdmin {
@@ -179,31 +178,7 @@ public final class QuotaAdmin {
         return selected;
     }
 
-    private static AdminException unsupported(BrokerClient broker) {
+    public static AdminException unsupported(BrokerClient broker) {
         return AdminException.rejected(broker.name() + " does not support quotas; it needs a current Pharos broker");
-    }
-
-    /**
-     * Creates the source's quotas on the target, and keeps those that the target has.
-     *
-     * @return the subjects whose quotas were missing
-     */
-    public static Partial<List<String>> copy(BrokerClient source, BrokerClient target, boolean dryRun) {
-        List<Quota> quotas = read(source).orElse(List.of());
-        Optional<List<Quota>> existing = quotas.isEmpty() ? Optional.of(quotas) : read(target);
-        if (existing.isEmpty()) {
-            return new Partial<>(
-                    List.of(),
-                    List.of(new Outcome("quotas", false, unsupported(target).getMessage())));
-        }
-        Set<QuotaSubject> known = existing.get().stream().map(Quota::subject).collect(Collectors.toSet());
-        List<Quota> missing = quotas.stream()
-                .filter(quota -> !known.contains(quota.subject()))
-                .toList();
-        if (!dryRun) {
-            missing.forEach(quota -> target.call(new SetQuota(quota)));
-        }
-        return new Partial<>(
-                missing.stream().map(quota -> quota.subject().toString()).toList(), List.of());
     }
 }

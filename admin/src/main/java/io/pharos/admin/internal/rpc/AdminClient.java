@@ -57,6 +57,7 @@ public final class AdminClient implements AutoCloseable {
     /** How this host reaches a server's address, if the name servers see it in another network. */
     private final Map<String, String> aliases = new ConcurrentHashMap<>();
 
+    private volatile boolean isInOtherNetwork;
     private volatile Set<String> leftOut = Set.of();
 
     public AdminClient(AdminConfig config, Clock clock) {
@@ -101,6 +102,15 @@ public final class AdminClient implements AutoCloseable {
 
     public boolean leavesOut(String broker) {
         return leftOut.contains(broker);
+    }
+
+    /** Whether this host is in another network than the servers, in which a server has no address of its own. */
+    public boolean lacksAlias(String address) {
+        return isInOtherNetwork && !hasAlias(address) && !nameServers().contains(address);
+    }
+
+    public boolean hasAlias(String address) {
+        return aliases.containsKey(address);
     }
 
     public Clock clock() {
@@ -209,6 +219,9 @@ public final class AdminClient implements AutoCloseable {
         if (request instanceof GetBrokerClusterInfo || request instanceof GetRouteInfo) {
             return sendSigned(address, Networks.withField(request, Networks.OWN_ADDRESSES, "true"))
                     .thenApply(response -> {
+                        if (response.ext().get(Networks.ALIASES) != null) {
+                            isInOtherNetwork = true;
+                        }
                         aliases.putAll(
                                 Networks.pairs(requireNonNullElse(response.ext().get(Networks.ALIASES), "")));
                         return response;
@@ -238,7 +251,9 @@ public final class AdminClient implements AutoCloseable {
                             + cause
                             + (nameServers().equals(List.of(address))
                                     ? "see that it runs there, or name another one with -n"
-                                    : "check that it is running and reachable from this host"));
+                                    : lacksAlias(address)
+                                            ? "it has no address in the network of this host; see advertisedAddresses and networkAliases"
+                                            : "check that it is running and reachable from this host"));
         }
     }
 

@@ -41,7 +41,7 @@ class ReplicationChecksTest {
     private static List<String> findings(Voter voter, long minimum, Replica... replicas) {
         BrokerGroup group = new BrokerGroup(
                 "c", "b", List.of("c:1"), 1L, List.of(1L, 2L), minimum, List.of(replicas), null, List.of());
-        return ReplicationChecks.examine(List.of(group), List.of(voter)).stream()
+        return ReplicationChecks.examine(List.of(group), List.of(voter), address -> false).stream()
                 .map(finding -> finding.check() + " " + finding.subject() + ": " + finding.problem())
                 .toList();
     }
@@ -68,7 +68,7 @@ class ReplicationChecksTest {
                 replica(2, Role.SLAVE, 0, null, Build.UNREPORTED, null));
         Map.of(1, "cannot use the features of level 2", 2, "is never elected").forEach((level, consequence) -> {
             BrokerGroup group = new BrokerGroup("c", "b", List.of(), null, null, null, replicas, level, List.of());
-            assertThat(ReplicationChecks.examine(List.of(group), List.of()))
+            assertThat(ReplicationChecks.examine(List.of(group), List.of(), address -> false))
                     .singleElement()
                     .satisfies(finding -> {
                         assertThat(finding.subject()).isEqualTo("b/2 at s:1");
@@ -83,7 +83,7 @@ class ReplicationChecksTest {
         BrokerGroup group =
                 new BrokerGroup("c", "b", List.of("c:1"), 1L, List.of(2L), 1L, List.of(full), null, List.of());
 
-        assertThat(ReplicationChecks.examine(List.of(group), List.of(LEADER)))
+        assertThat(ReplicationChecks.examine(List.of(group), List.of(LEADER), address -> false))
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.remedy())
                         .contains("free or repair the disks")
@@ -98,7 +98,7 @@ class ReplicationChecksTest {
 
         BrokerGroup group = new BrokerGroup(
                 "c", "b", List.of("c:1"), 1L, List.of(1L, 2L), 1L, List.of(slave(0, null)), null, List.of());
-        assertThat(ReplicationChecks.examine(List.of(group), List.of(alone)))
+        assertThat(ReplicationChecks.examine(List.of(group), List.of(alone), address -> false))
                 .hasSize(3)
                 .allMatch(finding -> finding.remedy().contains("majority of the controllers"));
     }

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -211,11 +210,7 @@ final class Planner {
 
     /** The attribute changes of a request. Without wanted attributes, all stay. */
     private static Map<String, String> edits(Map<String, String> before, @Nullable Map<String, String> wanted) {
-        Map<String, String> after = Objects.requireNonNullElse(wanted, before);
-        Map<String, String> edits = new TreeMap<>();
-        after.forEach((key, value) -> edits.put("+" + key, value));
-        before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(key -> edits.put("-" + key, ""));
-        return edits;
+        return BrokerClient.attributeEdits(before, Objects.requireNonNullElse(wanted, before));
     }
 
     private static boolean needsConfirmation(BrokerState broker, TopicConfig before, TopicConfig after) {

@@ -60,6 +60,11 @@ public final class ClusterCommand extends ClientCommand {
             if (group.hasRegisteredReplica()) {
                 failures.addAll(AdminClient.attempt(ref, BrokerRef::address).failures());
             }
+            if (group.sends().isFault()
+                    && failures.stream().noneMatch(failure -> failure.target().equals(group.name()))) {
+                failures.add(new Outcome(
+                        group.name(), false, group.name() + " " + group.sends().reason()));
+            }
             brokers.add(new Broker(
                     ref.cluster(),
                     ref.name(),
@@ -94,7 +99,8 @@ public final class ClusterCommand extends ClientCommand {
                     broker.cluster(),
                     broker.name(),
                     broker.address(),
-                    stats.map(own -> own.permission() + (broker.fenced() ? ",fenced" : ""))
+                    stats.filter(own -> !broker.sends().isFault())
+                            .map(own -> own.permission() + (broker.fenced() ? ",fenced" : ""))
                             .orElse("FAILED"),
                     stats.map(Report.Stats::version).orElse(null),
                     stats.map(own -> Times.format(own.uptimeSeconds())).orElse(null),

@@ -45,8 +45,8 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
             confirm("go on without " + broker + " and the messages that it stores");
             if (roster.remove(broker)) {
                 output().notice(broker
-                        + " has missed a change of rights, so it can return only with empty directories, or with 'pharos broker add "
-                        + broker + " --keep-data'");
+                        + " has missed a change of rights; if it returns, bring it up to date with 'pharos broker add "
+                        + broker + "'");
             }
         }
         return output().outcomes(

@@ -1,7 +1,7 @@
 package io.pharos.app.generated.step;
 
+import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.Roster;
-import io.pharos.admin.internal.drain.GroupAddition;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.generated.client.JavaClient;
 import io.pharos.app.generated.model.QueueRef;
@@ -10,6 +10,7 @@ import io.pharos.app.generated.model.Send;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Broker groups that join and leave the cluster, and what holds while one is down. */
@@ -33,8 +34,10 @@ public final class MembershipSteps {
             if (!world.isUp(broker)) {
                 world.cluster.start(broker);
             }
-            World.complete(GroupAddition.plan(Roster.read(world.admin()).broker(broker))
-                    .run(false));
+            Roster members = Roster.read(world.admin());
+            World.complete(
+                    CatchUp.of(members, members.broker(broker), Set.of(CatchUp.Flag.ADD_ALL, CatchUp.Flag.EQUAL_USERS))
+                            .run());
             world.model.topics().forEach(topic -> world.model.extend(topic, broker));
             world.reconnect();
             World.TOPICS.forEach(topic -> new ViewSteps.DescribeTopic(topic).run(world));

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -86,6 +87,14 @@ public final class GroupSettings implements StateComponent, MasterService {
 
     private static boolean isShared(ConfigKey<?> key) {
         return !MACHINE_KEYS.contains(key);
+    }
+
+    /** The shared keys that were changed at run time. Blocks during an update. */
+    public List<String> changedKeys() {
+        return config.overrides(GroupSettings::isShared)
+                .lines()
+                .map(line -> line.split("=", 2)[0])
+                .toList();
     }
 
     /** Applies an operator's update as {@link ConfigStore#update} does, with its shared keys on all replicas. Blocks. */

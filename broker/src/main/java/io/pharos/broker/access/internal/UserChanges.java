@@ -155,13 +155,8 @@ final class UserChanges {
     /** A normal user must not learn whether it has guessed the secret. */
     private boolean isImportOf(Account hiding, StoredUser created, Exchange exchange) {
         Account manager = access.accountOf(exchange);
-        Credential secret =
-                created.toAccount(UserDetails.STORED, accounts.keyFile()).secret();
-        Credential hidingSecret = hiding.secret();
-        return (!access.isEnabled() || (manager != null && manager.isSuper()))
-                && secret != null
-                && hidingSecret != null
-                && hidingSecret.matches(secret);
+
+        return (!access.isEnabled() || (manager != null && manager.isSuper())) && hasSecretOf(hiding, created);
     }
 
     private void checkRemaining(@Nullable StoredUser before, @Nullable StoredUser after) {
@@ -247,6 +242,11 @@ final class UserChanges {
                 Audit.changed(
                         "user created", user.name(), new Who(row.account().source(), null), "none", describe(user));
             }
+            for (StoredUser copy : copiesOfServerCredentials()) {
+                log.requireSettled();
+                store(copy.name(), copy, null);
+                Audit.changed("user deleted", copy.name(), new Who("configuration", null), describe(copy), "none");
+            }
             for (StoredUser user : accounts.table().withOtherKey()) {
                 log.requireSettled();
                 store(user.name(), user, user.withCurrentKey(accounts.keyFile()));
@@ -254,6 +254,37 @@ final class UserChanges {
         } catch (RequestFailed notYet) {
             LOG.debug("configured users not stored yet reason=[{}]", notYet.remark());
         }
+    }
+
+    List<StoredUser> copiesOfServerCredentials() {
+        return accounts.credentials().all().stream()
+                .flatMap(entry -> Stream.ofNullable(
+                        accounts.table().find(entry.credential().accessKey())))
+                .map(UserTable.Row::user)
+                .filter(this::isCopyOfServerCredential)
+                .toList();
+    }
+
+    /**
+     * Pharos 1.0.0 migrated the servers' credential of Apache RocketMQ as a super user. The credential hides that user, whose old secret would
+     * be valid again once the credential has another name. The only super user stays unless it has the credential's secret.
+     */
+    private boolean isCopyOfServerCredential(StoredUser user) {
+        Account hiding = user.superUser() ? accounts.inFiles(user.name()) : null;
+        if (hiding == null || hiding.kind() != Account.Kind.SERVER || accounts.configuredBy(user.name()) != null) {
+            return false;
+        }
+        return hasSecretOf(hiding, user)
+                || accounts.users()
+                        .anyMatch(row -> isActiveSuper(row.user())
+                                && accounts.inFiles(row.user().name()) == null);
+    }
+
+    private boolean hasSecretOf(Account hiding, StoredUser user) {
+        Credential secret =
+                user.toAccount(UserDetails.STORED, accounts.keyFile()).secret();
+        Credential hidingSecret = hiding.secret();
+        return secret != null && hidingSecret != null && hidingSecret.matches(secret);
     }
 
     private static RequestFailed invalid(String reason) {

@@ -155,7 +155,7 @@ final class UserHandlers {
         StoredUser user = transfer.open(details);
         AtomicReference<ExtFields> outcome = new AtomicReference<>(ExtFields.EMPTY);
         changes.change("user created", name, exchange, before -> {
-            if (before == null) {
+            if (before == null || request.replacesAny()) {
                 return user;
             }
             boolean same = isSame(before, user);

@@ -54,9 +54,10 @@ public final class UserService {
         return protection;
     }
 
-    /** Whether the store lacks a user or the protection of the configuration, or has a user with the other key. */
+    /** Whether the store lacks a user or the protection of the configuration, or has a user with the other key or one to drop. */
     public boolean hasUnstoredConfiguration() {
         return protection.toRecord() != null
+                || !changes.copiesOfServerCredentials().isEmpty()
                 || access.accounts.unstored().findAny().isPresent()
                 || !access.accounts.table().withOtherKey().isEmpty();
     }

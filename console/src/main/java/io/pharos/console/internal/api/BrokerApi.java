@@ -48,7 +48,9 @@ final class BrokerApi {
                 input -> new Drain(broker(reader, input), Drains.DEFAULT_OPTIONS).plan());
         routes.change(HandlerType.POST, "/api/brokers/{broker}/drain", this::drain);
         routes.change(
-                HandlerType.DELETE, "/api/brokers/{broker}/drain", input -> drains.undo(broker(writer, input.allow())));
+                HandlerType.DELETE,
+                "/api/brokers/{broker}/drain",
+                input -> drains.undo(writer, input.allow().path("broker")));
     }
 
     /** Apache RocketMQ's broker reports its secrets; they become null. */

@@ -2,15 +2,15 @@ package io.pharos.console.internal.api;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.FenceAdmin;
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
-import io.pharos.admin.internal.drain.StopWrite;
+import io.pharos.admin.internal.drain.Undrain;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -74,7 +74,7 @@ final class Drains implements AutoCloseable {
 
     /** Replaces a running drain of the broker, so that its options can change while writes stay stopped. */
     synchronized void start(BrokerClient broker, Drain drain, Duration deadline) {
-        cancel(broker);
+        cancel(broker.name());
         if (running.size() >= MAX_RUNNING) {
             throw new ApiException(409, null, MAX_RUNNING + " drains are running; wait until one has ended");
         }
@@ -106,14 +106,23 @@ final class Drains implements AutoCloseable {
     }
 
     /** Waits for a running drain to end, or it would stop the writes again. */
-    synchronized List<Outcome> undo(BrokerClient broker) {
-        cancel(broker);
+    synchronized List<Outcome> undo(AdminClient writer, String name) {
+        cancel(Admission.target(Snapshots.members(writer), name).name());
+        Undrain plan = Undrain.plan(Snapshots.members(writer), name);
+        BrokerClient broker = plan.broker();
+        if (!plan.unconfirmed().isEmpty()) {
+            throw new ApiException(
+                    409,
+                    null,
+                    "this would " + String.join(", ", plan.unconfirmed()) + "; confirm it in 'pharos undrain "
+                            + broker.name() + "'");
+        }
         observers.invalidate(broker.ref());
-        return new StopWrite(broker).resume(Roster.read(broker.client()));
+        return plan.run();
     }
 
-    private void cancel(BrokerClient broker) {
-        Job job = running.get(broker.name());
+    private void cancel(String broker) {
+        Job job = running.get(broker);
         if (job != null) {
             job.cancelled = true;
             try {

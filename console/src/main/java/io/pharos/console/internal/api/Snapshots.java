@@ -48,8 +48,8 @@ final class Snapshots {
         groupNames = new Snapshot<>(client.clock(), MAX_AGE, () -> new GroupAdmin(client).names(Scope.ALL));
         userGroups = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new GroupAdmin(client).list(Scope.ALL, false));
         findings = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new Doctor(client).examine(cluster.get()));
-        deadGroups = new Snapshot<>(
-                client.clock(), MAX_AGE, () -> Roster.read(client).failures(Scope.ALL));
+        deadGroups =
+                new Snapshot<>(client.clock(), MAX_AGE, () -> members(client).failures(Scope.ALL));
     }
 
     Partial<List<GroupAdmin.Summary>> groups(Set<String> names) {
@@ -65,5 +65,10 @@ final class Snapshots {
         Stream.<Snapshot<?>>of(cluster, userTopics, allTopics, groupNames, userGroups, findings, deadGroups)
                 .forEach(Snapshot::invalidate);
         groupPages.invalidateAll();
+    }
+
+    /** Not cached, for a change. */
+    static Roster members(AdminClient client) {
+        return Roster.read(client);
     }
 }

@@ -11,16 +11,19 @@ import java.nio.ByteBuffer;
  * with sealed secrets. If the user exists, nothing changes, and the response has the field {@link #EXISTS}.
  *
  * @param replacesConfigured whether it also replaces a user that is still as the broker's configuration has created it
+ * @param replacesAny whether it replaces any user of that name. A broker before 1.2 ignores it
  */
-public record AddUser(UserDetails details, boolean replacesConfigured) implements Request {
+public record AddUser(UserDetails details, boolean replacesConfigured, boolean replacesAny) implements Request {
     private static final String REPLACES_CONFIGURED = "replacesConfigured";
+    private static final String REPLACES_ANY = "replacesAny";
 
     public static final RequestSpec<AddUser> SPEC = new RequestSpec<>(
             31_101,
             "ADD_USER",
             command -> new AddUser(
                     Bodies.read("a user", command.body(), UserDetails::read),
-                    "true".equals(command.ext().get(REPLACES_CONFIGURED))));
+                    "true".equals(command.ext().get(REPLACES_CONFIGURED)),
+                    "true".equals(command.ext().get(REPLACES_ANY))));
 
     /** {@code same} if the existing user is as the request describes it, else {@code different}. */
     public static final String EXISTS = "exists";
@@ -29,9 +32,16 @@ public record AddUser(UserDetails details, boolean replacesConfigured) implement
         this(details, false);
     }
 
+    public AddUser(UserDetails details, boolean replacesConfigured) {
+        this(details, replacesConfigured, false);
+    }
+
     @Override
     public ExtFields toExt() {
-        return replacesConfigured ? ExtFields.of(REPLACES_CONFIGURED, "true") : ExtFields.EMPTY;
+        return ExtFields.builder()
+                .put(REPLACES_CONFIGURED, replacesConfigured ? "true" : null)
+                .put(REPLACES_ANY, replacesAny ? "true" : null)
+                .build();
     }
 
     @Override

@@ -56,5 +56,8 @@ public final class RuntimeKeys {
     /** The number of users whose secrets the broker cannot decrypt. */
     public static final String UNREADABLE_SECRETS = "pharosUnreadableSecrets";
 
+    /** The keys that the group has changed at run time, one in each line; absent if there are none. */
+    public static final String CHANGED_SETTINGS = "pharosChangedSettings";
+
     private RuntimeKeys() {}
 }

@@ -13,8 +13,8 @@ public record Subject(Type type, String name) {
     /** A group that never returns must not fill the store. */
     public static final int MAX_RECORDS = 1_000;
 
-    /** The key that stands for the records beyond the limit. */
-    public static final String OVERFLOW = "overflow";
+    /** The key that stands for changes without a record, such as those beyond the limit. */
+    public static final String INCOMPLETE = "incomplete";
 
     /** The names are stored. */
     public enum Type {

@@ -16,8 +16,11 @@ import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.route.Permission;
 import io.pharos.remoting.RequestTable;
+import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +31,9 @@ public final class SettingsFeature implements Feature {
     private final LiveConfig config;
     private final NameServers nameServers;
     private final GroupSettings shared;
+
+    /** A copy, so that the runtime info never waits for an update. */
+    private volatile List<String> changedKeys = List.of();
 
     public SettingsFeature(
             FeatureContext context, StateLog state, NameServers nameServers, ReplicationFeature replication) {
@@ -52,6 +58,11 @@ public final class SettingsFeature implements Feature {
                 config.permission()::announced));
         broker.onRecover(shared::enforceOrLog);
         broker.onStart(this::warnIfReadOnly);
+        broker.onStart(() -> changedKeys = shared.changedKeys());
+        broker.onConfigure(next -> changedKeys = shared.changedKeys());
+        broker.runtimeInfo(() -> changedKeys.isEmpty()
+                ? Map.of()
+                : Map.of(RuntimeKeys.CHANGED_SETTINGS, String.join("\n", changedKeys)));
     }
 
     private void warnIfReadOnly() {

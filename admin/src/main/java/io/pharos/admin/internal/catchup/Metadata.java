@@ -1,0 +1,122 @@
+package io.pharos.admin.internal.catchup;
+
+import io.pharos.admin.internal.access.BrokerUsers;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRuntime;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.MissedChanges;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.quota.QuotaAdmin;
+import io.pharos.admin.internal.topic.TopicExtension;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.roster.Subject;
+import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What one broker group has of the things that all groups share. Each map is by name.
+ *
+ * @param topics with retry and dead-letter topics, and without system topics
+ * @param users without the accounts of files
+ * @param credentials the names that are credentials of servers or operators here
+ * @param changedSettings the keys that were changed at run time
+ */
+record Metadata(
+        BrokerClient broker,
+        MissedChanges missed,
+        KeyValues config,
+        Set<String> changedSettings,
+        Map<String, UserDetails> users,
+        Set<String> credentials,
+        Map<String, Quota> quotas,
+        Map<String, GroupConfig> groups,
+        Map<String, TopicConfig> topics,
+        String bootMillis) {
+
+    static Metadata read(Roster members, BrokerClient broker) {
+        return read(broker, MissedChanges.read(members, broker.name()));
+    }
+
+    static Metadata read(BrokerClient broker, MissedChanges missed) {
+        List<UserDetails> accounts = BrokerUsers.of(broker).list();
+        BrokerRuntime runtime = broker.runtime();
+        return new Metadata(
+                broker,
+                missed,
+                broker.config(),
+                runtime.changedSettings(),
+                byName(accounts.stream().filter(BrokerUsers::isUser), UserDetails::name),
+                BrokerUsers.superCredentials(accounts),
+                byName(
+                        QuotaAdmin.read(broker).orElse(List.of()).stream(),
+                        quota -> quota.subject().toString()),
+                byName(
+                        broker.groups().values().stream().filter(group -> !ResourceNames.isSystemGroup(group.name())),
+                        GroupConfig::name),
+                byName(
+                        broker.topics().values().stream().filter(topic -> isShared(topic.name(), broker)),
+                        TopicConfig::name),
+                Long.toString(runtime.bootMillis()));
+    }
+
+    /** Only a broker can create the retry topic of a popped topic, which it does when it needs one. */
+    private static boolean isShared(String topic, BrokerClient broker) {
+        return !ResourceNames.isSystemTopic(topic, broker.ref())
+                && !(topic.startsWith(Names.RETRY) && Names.topicProblem(topic) != null);
+    }
+
+    private static <T> Map<String, T> byName(Stream<T> items, Function<T, String> name) {
+        return items.collect(Collectors.toMap(name, item -> item, (first, other) -> first, TreeMap::new));
+    }
+
+    /** As it will be after some removals. */
+    Metadata after(List<Removal> removals) {
+        Map<String, GroupConfig> keptGroups = new TreeMap<>(groups);
+        Map<String, TopicConfig> keptTopics = new TreeMap<>(topics);
+        for (Removal removal : removals) {
+            removal.deletedTopics().forEach(keptTopics::remove);
+            if (removal.subject().type() == Subject.Type.DELETED_GROUP) {
+                keptGroups.remove(removal.subject().name());
+            }
+        }
+        return new Metadata(
+                broker,
+                missed,
+                config,
+                changedSettings,
+                users,
+                credentials,
+                quotas,
+                keptGroups,
+                keptTopics,
+                bootMillis);
+    }
+
+    boolean isServing() {
+        return TopicExtension.isServing(broker, topics);
+    }
+
+    /** Whether it is drained, and its master has restarted since. Only then can it have missed a change that no tool has recorded. */
+    boolean wasAway() {
+        return !Permissions.canWrite((int) config.number(BrokerClient.PERMISSION_KEY))
+                && missed.drained()
+                        .filter(drained -> !drained.bootMillis().equals(bootMillis))
+                        .isPresent();
+    }
+
+    @Override
+    public String toString() {
+        return broker.name();
+    }
+}

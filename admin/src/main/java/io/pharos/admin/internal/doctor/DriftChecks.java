@@ -1,0 +1,129 @@
+package io.pharos.admin.internal.doctor;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.catchup.Admission;
+import io.pharos.admin.internal.catchup.CatchUp;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.Report;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Examples;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Finds broker groups that have missed changes, and run-time settings on which groups differ. */
+final class DriftChecks {
+    private static final int MAX_STEPS = 10;
+
+    private DriftChecks() {}
+
+    /** {@code masters} are the registered ones that respond. */
+    static List<Finding> examine(ClusterSnapshot cluster, Map<BrokerClient, Report> masters) {
+        Roster roster = cluster.roster();
+        List<Finding> findings = new ArrayList<>();
+        cluster.members().stream()
+                .filter(group -> isRefused(roster, group))
+                .forEach(group -> findings.add(outdated(roster, group)));
+        // Other checks report a broker that cannot be read, and groups that disagree.
+        roster.client()
+                .gather(
+                        masters.keySet().stream()
+                                .filter(master -> !roster.isOutdated(master.name()))
+                                .toList(),
+                        master -> CatchUp.ofMissed(roster, master)
+                                .map(CatchUp::steps)
+                                .orElse(List.of()))
+                .value()
+                .forEach((master, steps) -> {
+                    if (!steps.isEmpty()) {
+                        findings.add(new Finding(
+                                Finding.Check.DRIFT,
+                                master.name(),
+                                "has missed changes: " + Examples.of(steps, MAX_STEPS),
+                                remedy(
+                                        master.name(),
+                                        !Permissions.canWrite(requireNonNull(masters.get(master))
+                                                .permission()))));
+                    } else if (roster.refused().stream()
+                            .anyMatch(broker -> broker.name().equals(master.name()))) {
+                        findings.add(new Finding(
+                                Finding.Check.DRIFT,
+                                master.name(),
+                                "is refused by a name server that has missed its return",
+                                remedy(master.name(), false)));
+                    }
+                });
+        Set<String> behind = findings.stream().map(Finding::subject).collect(Collectors.toSet());
+        masters.keySet().stream()
+                .filter(master -> !behind.contains(master.name()))
+                .collect(Collectors.groupingBy(
+                        master -> master.ref().cluster(),
+                        TreeMap::new,
+                        Collectors.mapping(master -> requireNonNull(masters.get(master)), Collectors.toList())))
+                .forEach((name, reports) -> findings.addAll(settings(name, reports)));
+        return findings;
+    }
+
+    /** Whether a group runs with its outdated store. Empty replicas are admitted, and only lack a master. */
+    static boolean isRefused(Roster roster, BrokerGroup group) {
+        return roster.isOutdated(group.name()) && (group.hasMaster() || !group.hasRegisteredReplica());
+    }
+
+    private static Finding outdated(Roster roster, BrokerGroup group) {
+        String name = group.name();
+        String problem = "is running, but has missed changes since it was drained or removed"
+                + (group.hasMaster() ? "" : ", so the name servers refuse it");
+        try {
+            BrokerClient master = Admission.target(roster, name);
+            List<String> steps = CatchUp.of(roster, master, Set.of()).steps();
+            return new Finding(
+                    Finding.Check.DRIFT,
+                    name,
+                    problem + (steps.isEmpty() ? "" : ": " + Examples.of(steps, MAX_STEPS)),
+                    remedy(name, !Permissions.canWrite(master.permission())));
+        } catch (AdminException obstacle) {
+            String cause = obstacle.getMessage();
+            return new Finding(
+                    Finding.Check.DRIFT,
+                    name,
+                    problem,
+                    cause.contains("'pharos broker") ? cause : cause + "; then " + remedy(name, false));
+        }
+    }
+
+    private static String remedy(String broker, boolean isDrained) {
+        return "run 'pharos " + (isDrained ? "undrain " : "broker add ") + broker + "'";
+    }
+
+    private static List<Finding> settings(String cluster, List<Report> masters) {
+        Map<String, String> changed = new TreeMap<>();
+        masters.forEach(master -> master.runtime().changedSettings().stream()
+                .filter(key -> ConfigAdmin.isClusterWide(key) && master.config().has(key))
+                .forEach(key -> changed.putIfAbsent(key, master.config().get(key, text -> text))));
+        List<Finding> findings = new ArrayList<>();
+        changed.forEach((key, value) -> {
+            Map<String, Map<String, String>> byBroker = new TreeMap<>();
+            masters.stream()
+                    .map(Report::config)
+                    .filter(config -> config.has(key))
+                    .forEach(config -> byBroker.put(config.server(), Map.of(key, config.get(key, text -> text))));
+            MemberChecks.differences(byBroker)
+                    .forEach(difference -> findings.add(new Finding(
+                            Finding.Check.DRIFT,
+                            key,
+                            "the setting differs between broker groups: " + difference,
+                            "run 'pharos config set " + key + "=" + value + " --cluster " + cluster
+                                    + "', or the same with another value")));
+        });
+        return findings;
+    }
+}

@@ -1,0 +1,51 @@
+package io.pharos.admin.internal.drain;
+
+import io.pharos.admin.internal.catchup.Admission;
+import io.pharos.admin.internal.catchup.CatchUp;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.MissedChanges;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.admin.internal.rpc.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The plan to undo a drain: the group gets what it has missed, and then accepts writes. */
+public record Undrain(Roster members, BrokerClient broker, Optional<CatchUp> catchUp) {
+    private static final int MAX_STEPS = 20;
+
+    /** Changes nothing. */
+    public static Undrain plan(Roster members, String nameOrAddress) {
+        BrokerClient broker = Admission.target(members, nameOrAddress);
+        return new Undrain(members, broker, CatchUp.ofMissed(members, broker));
+    }
+
+    public List<String> steps() {
+        return catchUp.map(CatchUp::steps).orElse(List.of());
+    }
+
+    /** See {@link CatchUp#unconfirmed}. */
+    public List<String> unconfirmed() {
+        return catchUp.map(CatchUp::unconfirmed).orElse(List.of());
+    }
+
+    /** Writes stay stopped unless the group is up to date. */
+    public List<Outcome> run() {
+        List<Outcome> outcomes =
+                new ArrayList<>(catchUp.map(plan -> plan.run().failures()).orElse(List.of()));
+        if (outcomes.isEmpty()) {
+            if (!steps().isEmpty()) {
+                outcomes.add(
+                        new Outcome(broker.name(), true, "brought up to date: " + Examples.of(steps(), MAX_STEPS)));
+            }
+            // The slaves of a group that was refused are known only now.
+            outcomes.addAll(new StopWrite(
+                            members.isOutdated(broker.name()) ? Survey.one(broker.client(), broker.name()) : broker)
+                    .resume(members));
+            MissedChanges.read(members, broker.name()).clearDrained();
+        }
+        return outcomes;
+    }
+}

@@ -1,0 +1,240 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.access.BrokerUsers;
+import io.pharos.admin.internal.catchup.Admission;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.TopicRoutes;
+import io.pharos.admin.internal.quota.QuotaAdmin;
+import io.pharos.base.Clock;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.namesrv.DeleteTopic;
+import io.pharos.suite.internal.Tags;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Broker groups that join, or return after changes. The two name servers have no peers. */
+@Tag(Tags.INTEGRATION)
+class ReturningGroupTest {
+    private static final String SERVERS =
+            "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"s\"}";
+
+    @TempDir
+    private Path directory;
+
+    private TestCluster cluster;
+    private BrokerClient a;
+    private BrokerClient b;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new TestCluster(directory, 2);
+        a = cluster.startBroker("a", SERVERS);
+        b = cluster.startBroker("b", SERVERS);
+        ok("topic create orders -q 1", "group create billing", "user create shop");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void ok(String... lines) {
+        Stream.of(lines).forEach(cluster::ok);
+    }
+
+    private void stopB() {
+        cluster.stopBroker("b");
+        await().until(() -> !Roster.read(a.client()).registered().contains("b"));
+    }
+
+    private void startRefused(String... settings) throws Exception {
+        cluster.launchBroker(
+                "b", Stream.concat(Stream.of(SERVERS), Stream.of(settings)).toArray(String[]::new));
+        await().until(() -> Roster.read(a.client()).refused().stream().anyMatch(broker -> broker.id() == 0));
+        b = Admission.target(Roster.read(a.client()), "b");
+    }
+
+    @Test
+    void undrainRepeatsWhatTheGroupHasMissedAndKeepsWhatDifferedBefore() throws Exception {
+        ok(
+                "topic create reused -q 1",
+                "topic create gone",
+                "topic create pinned -b a",
+                "group create former",
+                "user create former",
+                "quota set --user shop --messages-in 5",
+                "config set maxMsgsNumBatch=7 -b a -y");
+        TestCluster.send(b, "orders", "kept");
+        TestCluster.send(b, "reused", "deleted");
+        ok("drain b -y --ignore-topic orders,reused");
+        stopB();
+        assertThat(cluster.fails("undrain b")).contains("b was drained or removed", "start it");
+        ok(
+                "user create clerk",
+                "acl grant clerk Pub Topic:orders",
+                "user delete former -y",
+                "quota delete --user shop",
+                "topic delete reused -y",
+                "topic create reused -q 2",
+                "topic update orders -q 3",
+                "group delete former -y",
+                "config set fileReservedTime=720 -y");
+        // As mqadmin does it.
+        a.putGroup(a.groups().get("billing"), 4);
+        a.call(new DeleteTopicInBroker("gone"));
+        a.client().call(cluster.nameServer(1).address(), new DeleteTopic("gone", null));
+        await().until(() -> cluster.ok("kv list PHAROS_MISSED_b").contains("DELETED_TOPIC:gone"));
+        startRefused();
+
+        assertThat(cluster.fails("cluster"))
+                .contains("b - FAILED", "is running, but not registered", "pharos undrain b");
+        assertThat(cluster.ok("undrain b --dry-run"))
+                .contains("delete topic gone", "delete user former", "create user clerk");
+        assertThat(b.topics()).containsKey("gone");
+        ok("undrain b", "acl check clerk Pub Topic:orders -b b");
+
+        assertThat(BrokerUsers.of(b).list()).isEqualTo(BrokerUsers.of(a).list());
+        assertThat(b.groups()).isEqualTo(a.groups());
+        assertThat(QuotaAdmin.read(b)).contains(List.of());
+        assertThat(b.topics())
+                .doesNotContainKeys("gone", "pinned")
+                .containsAllEntriesOf(a.topics(Set.of("orders", "reused")));
+        assertThat(b.config().values())
+                .containsEntry("fileReservedTime", "720")
+                .doesNotContainEntry("maxMsgsNumBatch", "7");
+        assertThat(TestCluster.read(b, "orders", 0)).hasSize(1);
+        assertThat(TestCluster.read(b, "reused", 0)).isEmpty();
+        for (String nameServer : a.client().nameServers()) {
+            assertThat(new TopicRoutes(a.client()).writableBrokers(nameServer, "reused"))
+                    .hasSize(2);
+        }
+        assertThat(cluster.ok("kv list PHAROS_MISSED_b")).hasLineCount(1);
+    }
+
+    /** The keys are stored on name servers, so later releases must read them. */
+    @Test
+    void outdatedGroupNeedsARecordOfWhatItHasMissed() throws Exception {
+        TestCluster.send(b, "orders", "purged");
+        stopB();
+        a.call(UserRequest.of(UserRequest.Kind.DELETE, "shop"));
+        Roster.read(a.client()).set("b", RosterEntry.State.OUTDATED);
+        startRefused();
+        assertThat(cluster.fails("broker add b")).contains("no complete record", "--keep-data");
+
+        ok("kv put PHAROS_MISSED_b PURGED_TOPIC:orders " + Clock.system().wallMillis());
+        assertThat(cluster.expect(2, "broker add b").err()).contains("add --yes to delete user shop on b");
+        ok("kv put PHAROS_MISSED_b USER:fb54f3c5-992b-36d0-81bb-16e8e92d968d 1", "broker copy-metadata a b");
+
+        assertThat(TestCluster.read(b, "orders", 0)).isEmpty();
+        assertThat(cluster.ok("user list")).doesNotContain("shop");
+    }
+
+    @Test
+    void synchronousMasterReturnsWithItsSlave() throws Exception {
+        String[] slave = {SERVERS, "brokerName=b", "brokerId=1", "brokerRole=SLAVE"};
+        cluster.startBroker("slave", slave);
+        await().until(() -> cluster.snapshot().group("b").orElseThrow().replicas().stream()
+                        .filter(Replica::isHealthy)
+                        .count()
+                == 2);
+        ok("drain b -y");
+        cluster.stopBroker("slave");
+        stopB();
+        ok("user delete shop -y", "topic create late");
+        cluster.launchBroker("slave", slave);
+        startRefused("brokerRole=SYNC_MASTER");
+
+        ok("undrain b");
+
+        assertThat(cluster.ok("user list")).doesNotContain("shop");
+        await().ignoreExceptions().untilAsserted(() -> TestCluster.send(b, "late", "replicated"));
+    }
+
+    @Test
+    void purgeNeedsEachNameServerThatCannotLearnOfItFromAPeer() throws Exception {
+        stopB();
+        ok("broker remove b -y");
+        TestCluster.send(a, "orders", "one");
+        assertThat(cluster.fails(
+                        "topic purge orders -y -n " + cluster.nameServer(0).address()))
+                .contains("give all of them with -n");
+        cluster.nameServer(1).close();
+
+        assertThat(cluster.fails("topic purge orders -y"))
+                .contains("nothing was changed", "would admit the retired group b");
+        assertThat(cluster.fails("user delete shop -y")).contains("a ok deleted", "would admit the retired group b");
+        assertThat(TestCluster.read(a, "orders", 0)).hasSize(1);
+
+        cluster.restartNameServer(0, List.of("peers=" + cluster.addresses()));
+        await().until(() -> Roster.read(a.client()).registered().contains("a"));
+        ok("topic purge orders -y");
+    }
+
+    @Test
+    void newGroupGetsRunTimeSettingsButNoUserOnWhichTheOthersDisagree() throws Exception {
+        ok("config set fileReservedTime=720 -y", "user rotate shop --overlap 0s -b b");
+        BrokerClient c = cluster.startBroker("c", SERVERS);
+        assertThat(cluster.fails("broker add c")).contains("disagree on user shop");
+        assertThat(c.topics()).doesNotContainKey("orders");
+
+        ok("user rotate shop --overlap 0s -b a -b b", "broker add c");
+
+        assertThat(c.config().number("fileReservedTime")).isEqualTo(720);
+    }
+
+    @Test
+    void noCommandMovesTopicsToAnUnprotectedGroup() throws Exception {
+        stopB();
+        ok("broker remove b -y");
+        cluster.stopBroker("a");
+        a = cluster.startBroker("a", SERVERS, "clientAllow=127.0.0.1");
+        BrokerClient open = cluster.startBroker("c", SERVERS);
+        Path file = Files.writeString(directory.resolve("cluster.yaml"), "topics:\n  orders:\n    queues: 1\n");
+
+        for (String command : List.of(
+                "broker copy-metadata a c",
+                "broker add c",
+                "topic create orders -b c",
+                "topic create new",
+                "apply -f " + file)) {
+            assertThat(cluster.fails(command)).as(command).contains("c would admit callers", "clientAllow=");
+        }
+        assertThat(open.topics()).doesNotContainKeys("orders", "new");
+        open.putTopic(a.topics().get("orders"));
+        await().untilAsserted(() -> assertThat(cluster.fails("drain a -y")).contains("c would admit callers"));
+    }
+
+    @Test
+    void storedCopyOfTheServersCredentialIsDropped() throws Exception {
+        ok("user create inner --super", "user create admin --super");
+        stopB();
+
+        b = cluster.startBroker(
+                "b",
+                SERVERS.replace("servers", "inner"),
+                "authenticationEnabled=true",
+                "authorizationEnabled=true",
+                "accessReportOnly=true");
+
+        await().untilAsserted(() -> assertThat(BrokerUsers.of(b).list())
+                .filteredOn(BrokerUsers::isUser)
+                .map(UserDetails::name)
+                .containsExactly("admin", "shop"));
+    }
+}
