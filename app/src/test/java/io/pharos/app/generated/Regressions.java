@@ -80,6 +80,7 @@ final class Regressions {
     private static Map<String, Program> programs() {
         Map<String, Program> all = new TreeMap<>(ALL);
         all.putAll(MembershipPrograms.ALL);
+        all.putAll(AbsencePrograms.all());
         all.putAll(PositionPrograms.ALL);
         all.putAll(FoundPrograms.ALL);
         all.putAll(OwedPrograms.all());

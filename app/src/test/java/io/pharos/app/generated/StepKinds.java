@@ -57,6 +57,7 @@ import io.pharos.app.generated.step.RepairSteps.Forget;
 import io.pharos.app.generated.step.RepairSteps.Purge;
 import io.pharos.app.generated.step.RepairSteps.ResetQueue;
 import io.pharos.app.generated.step.RepairSteps.Skip;
+import io.pharos.app.generated.step.ReturnAfterAbsence;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.Step.Reading;
 import io.pharos.app.generated.step.Step.Sending;
@@ -398,6 +399,13 @@ final class StepKinds {
                                         ChangeBrokerRoster.SPEC)
                                 .needs(StopBroker.class)
                                 .showsIn(Sending.class),
+                        kind(
+                                        ReturnAfterAbsence.class,
+                                        1,
+                                        dice -> new ReturnAfterAbsence(
+                                                dice.topic(), dice.any(List.of(ReturnAfterAbsence.Change.values()))))
+                                .needs(Sending.class)
+                                .showsIn(Reading.class),
                         kind(
                                         SendAcrossOutage.class,
                                         1,

@@ -53,6 +53,16 @@ public final class Stores {
                 () -> !master(broker).topics().containsKey(from));
     }
 
+    /** Stops a group during one action. The other one runs after its start, when the name servers may still refuse it. */
+    public void away(String broker, Runnable meanwhile, Runnable admission) {
+        Node node = cluster.master(broker);
+        cluster.stop(broker);
+        meanwhile.run();
+        node.start();
+        admission.run();
+        cluster.awaitServing(broker);
+    }
+
     public void withoutDisk(String broker, Runnable action) {
         Node node = cluster.master(broker);
         node.unmount();

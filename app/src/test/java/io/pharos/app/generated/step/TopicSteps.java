@@ -36,7 +36,7 @@ public final class TopicSteps {
         return attributes;
     }
 
-    private static TopicChange optionsOf(Topic.Settings settings) {
+    static TopicChange optionsOf(Topic.Settings settings) {
         return new TopicChange(settings.queues(), settings.queues(), null, null, attributesOf(settings));
     }
 
