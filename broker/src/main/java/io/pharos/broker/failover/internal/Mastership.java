@@ -6,6 +6,8 @@ import io.pharos.broker.mirror.internal.MirroredReplica;
 import io.pharos.broker.mirror.internal.Region;
 import io.pharos.broker.replication.internal.LogSender;
 import io.pharos.broker.replication.internal.ReplicaContext;
+import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.broker.replication.internal.SlaveSession;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.GroupState;
@@ -16,6 +18,7 @@ import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.store.StoreRefused;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -376,5 +379,14 @@ final class Mastership {
     @Nullable
     String problem() {
         return route == null || route.kind() == Route.Kind.LOCAL ? null : route.detail();
+    }
+
+    ReplicationStatus status(GroupState current, long ownId, long masterEpoch) {
+        List<ReplicationStatus.Slave> slaves = new ArrayList<>();
+        for (SlaveSession session : sender.sessions()) {
+            var member = current.member(session.slave().id());
+            slaves.add(ReplicationStatus.Slave.of(session, member != null && member.inSync()));
+        }
+        return new ReplicationStatus(true, ownId, masterEpoch, null, -1, slaves, problem());
     }
 }

@@ -9,7 +9,6 @@ import io.pharos.broker.replication.internal.LogMismatchException;
 import io.pharos.broker.replication.internal.LogSender;
 import io.pharos.broker.replication.internal.ReplicaContext;
 import io.pharos.broker.replication.internal.ReplicationStatus;
-import io.pharos.broker.replication.internal.SlaveSession;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.GroupState;
@@ -24,7 +23,6 @@ import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,6 +34,18 @@ import org.slf4j.LoggerFactory;
  * A broker's role under the controller. Each new master epoch fences the log and ends the previous role before the next
  * one starts. That fence needs no clock: a master cannot confirm anything without its whole sync state set, and a
  * replica that knows of a later epoch acknowledges nothing to it. Runs on the replication loop.
+ *
+ * <pre>
+ * state     event                                     next state
+ * any       a new epoch names it as the master        Master, once it has begun the epoch in its log
+ * any       a new epoch names another master          Slave; it reconnects until the epoch ends
+ * any       a new epoch has no master                 No role, as at its start
+ * any       the other region is active                Standby
+ * Standby   its own region is active                  as for a new epoch
+ * Slave     a new copy could restore its log's start  No role, in a new incarnation
+ * any       its role cannot start, or its log differs Failed, until the next epoch
+ * any       the broker stops                          Stopped
+ * </pre>
  */
 public final class Replica implements MirroredReplica {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -450,19 +460,12 @@ public final class Replica implements MirroredReplica {
         }
         Follower next = new Follower(context, master.address(), host, epochs, why -> followerEnded(mine, why));
         follower = next;
-        if (recopy && hasEnoughOtherCopies(current)) {
+        if (recopy && SyncStateSet.hasEnoughWithout(current, id)) {
             next.allowRecopy();
         }
         recopy = false;
         next.start(new OpenReplication(
                 current.name(), id, identity.address(), identity.incarnation(), mine, settings.learner));
-    }
-
-    private boolean hasEnoughOtherCopies(GroupState current) {
-        return current.syncStateSet().stream()
-                        .filter(member -> member.id() != id && !member.unsure())
-                        .count()
-                >= current.minInSync();
     }
 
     /**
@@ -476,7 +479,7 @@ public final class Replica implements MirroredReplica {
                 || current == null
                 || forgotten
                 || !session.couldRestoreHead()
-                || !hasEnoughOtherCopies(current)
+                || !SyncStateSet.hasEnoughWithout(current, id)
                 || (recopyNanos != null && context.nowNanos() - recopyNanos < RECOPY_PAUSE_NANOS)) {
             return;
         }
@@ -571,12 +574,7 @@ public final class Replica implements MirroredReplica {
             return following.status();
         }
         if (mastership != null) {
-            List<ReplicationStatus.Slave> slaves = new ArrayList<>();
-            for (SlaveSession session : sender.sessions()) {
-                Member member = current.member(session.slave().id());
-                slaves.add(ReplicationStatus.Slave.of(session, member != null && member.inSync()));
-            }
-            return new ReplicationStatus(true, id, epoch, null, -1, slaves, mastership.problem());
+            return mastership.status(current, id, epoch);
         }
         Follower session = follower;
         Member master = current.master();

@@ -212,4 +212,12 @@ final class SyncStateSet {
                 && nowNanos - session.heardNanos() < maxLagNanos / 2
                 && rules.mayJoin(session.acknowledged(), log.confirmed(), markerEnd);
     }
+
+    /** Whether a group has its minimum of sure copies without one replica. */
+    static boolean hasEnoughWithout(GroupState group, long replicaId) {
+        long others = group.syncStateSet().stream()
+                .filter(member -> member.id() != replicaId && !member.unsure())
+                .count();
+        return others >= group.minInSync();
+    }
 }
