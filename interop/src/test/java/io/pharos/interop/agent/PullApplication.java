@@ -107,10 +107,10 @@ final class PullApplication implements RemotingApplicationAgent.Running {
     }
 
     @Override
-    public synchronized void seekToOldest() throws IOException, MQClientException {
-        for (MessageQueue queue : consumer.fetchSubscribeMessageQueues(setup.program())) {
-            store(queue, 0);
-        }
+    public synchronized void seekToOldest() throws IOException {
+        // The client's route may still lack a broker that has just returned.
+        offsets.clear();
+        Files.write(file, new byte[0]);
     }
 
     @Override
