@@ -74,7 +74,10 @@ final class GroupRenames {
         if (earlier == null || earlier.incarnation != identity.incarnation()) {
             earlier = new Refusal(identity.incarnation(), now, false);
         }
-        boolean isCertain = earlier.isCertain || contacts.nanosSinceHeartbeat(original, now) < now - earlier.firstNanos;
+        // A renamed replica has started after the member. This also stops a late heartbeat from undoing a rename.
+        boolean isCertain = earlier.isCertain
+                || identity.incarnation() <= original.incarnation()
+                || contacts.nanosSinceHeartbeat(original, now) < now - earlier.firstNanos;
         if (isCertain
                 || group.members().stream()
                         .anyMatch(member ->

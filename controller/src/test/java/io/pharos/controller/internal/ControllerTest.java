@@ -165,7 +165,7 @@ class ControllerTest {
     /** Registers the only replica of a group, which becomes its master. */
     private GroupState register(String group, long incarnation) {
         ReplicaHeartbeat.Identity identity = new ReplicaHeartbeat.Identity(
-                "c", group, "token", addresses.get(0), incarnation, incarnation - 1, 1, 600_000);
+                "c", group, "token of " + group, addresses.get(0), incarnation, incarnation - 1, 1, 600_000);
         return await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
                 .ignoreExceptions()
