@@ -103,16 +103,12 @@ final class ClusterUsers {
                             new Source(group.brokerName(), group.addresses().values(), false)));
         }
         for (RosterEntry entry : entries.values()) {
-            // Apache RocketMQ's brokers have no store id, and give out no users.
-            if (entry.cluster().equals(cluster)
-                    && entry.state() == RosterEntry.State.MEMBER
-                    && !entry.stores().isEmpty()) {
+            if (entry.cluster().equals(cluster) && entry.state() == RosterEntry.State.MEMBER) {
+                // Apache RocketMQ's masters have no store id, and give out no users.
+                boolean isRequired = (entry.master() != null || entry.stores().containsKey(0L))
+                        && !entry.name().equals(config.identity().name());
                 sources.put(
-                        entry.name(),
-                        new Source(
-                                entry.name(),
-                                entry.replicas().values(),
-                                !entry.name().equals(config.identity().name())));
+                        entry.name(), new Source(entry.name(), entry.replicas().values(), isRequired));
             }
         }
         return List.copyOf(sources.values());
