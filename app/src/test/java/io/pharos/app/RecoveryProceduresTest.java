@@ -164,6 +164,33 @@ class RecoveryProceduresTest {
         assertThat(rig.directory(2).resolve("commitlog-displaced")).isNotEmptyDirectory();
     }
 
+    @Test
+    void lossOfAllDisksIsReportedUntilTheyReturn() throws Exception {
+        rig = new ReplicaRig(directory, 1);
+        rig.startGroup(2);
+        List<String> sent = rig.send(1, "m", 3, 10);
+        for (int machine = 2; machine >= 1; machine--) {
+            rig.stop(machine);
+            Files.move(rig.directory(machine), directory.resolve("disk" + machine));
+        }
+        rig.start(1);
+        rig.start(2);
+        rig.forceElection(" --replica 3", 3);
+        rig.awaitHealthy();
+        rig.awaitOutput("doctor", "[store_replaced] b");
+
+        for (int machine = 2; machine >= 1; machine--) {
+            rig.stop(machine);
+            rig.moveAway(rig.directory(machine));
+            Files.move(directory.resolve("disk" + machine), rig.directory(machine));
+        }
+        rig.start(2);
+        rig.start(1);
+        rig.awaitOutput("broker elect b --force --yes", "is the master");
+        rig.awaitMessagesEverywhere(sent);
+        await().untilAsserted(() -> assertThat(rig.run("doctor")).doesNotContain("store_replaced"));
+    }
+
     private List<String> loseTwoMachines() throws Exception {
         rig = new ReplicaRig(directory, 3);
         rig.startGroup(3);

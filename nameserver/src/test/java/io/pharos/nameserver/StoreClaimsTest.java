@@ -113,7 +113,7 @@ class StoreClaimsTest {
     void outdatedStoreIsRefusedUnderANewNameToo() throws Exception {
         master("a", "a:1", FIRST);
         rig.call(new ChangeBrokerRoster("a", State.OUTDATED, null));
-        assertThat(master("b", "a:1", FIRST).remark()).contains("pharos broker add b");
+        assertThat(master("b", "a:1", FIRST).remark()).contains("pharos undrain b");
     }
 
     @Test
@@ -146,6 +146,17 @@ class StoreClaimsTest {
 
         rig.call(registration("a", 0, "z:1", new StoreClaim("3".repeat(16), 0, true, false)));
         assertThat(roster().groups().get(0).master().change()).isEmpty();
+    }
+
+    @Test
+    void restoredLogThatReturnsOnAnyReplicaIsAChangeOfStore() throws Exception {
+        rig.call(registration("a", 0, "x:1", new StoreClaim(FIRST, 10, true, false)));
+        String loss = rig.call(registration("a", 0, "x:1", new StoreClaim(SECOND, 20, false, false)))
+                .ext()
+                .get(StoreId.CHANGE);
+        Command back = rig.call(registration("a", 0, "y:1", new StoreClaim("3".repeat(16), 10, true, false)));
+        assertThat(back.ext().get(StoreId.CHANGE)).isNotNull().isNotEqualTo(loss);
+        assertThat(roster().groups().get(0).lostStore()).isNull();
     }
 
     /** Never regenerate the file. */

@@ -90,7 +90,9 @@ class PositionsInteropTest {
         assertThat(bodies("second")).noneMatch(body -> body.startsWith("old"));
     }
 
+    /** The push consumer needs a minute for its heartbeat and its rebalance. */
     @Test
+    @Tag(Tags.SOAK)
     void runningConsumersReceiveTheWaitingMessagesOfADiskThatReturns() throws IOException {
         List<String> waiting = send("waiting", 100, null);
         Path store = broker.child().directory().resolve("store");

@@ -25,7 +25,7 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
         long changedMillis = last == null ? 0 : last.changedMillis();
         if (last != null && replaces(last)) {
             // A restored store shares its start with the lost one, and records its own break.
-            change = registrant.claim().isInherited() ? "" : changeAfter(last);
+            change = isRestoreOf(last) ? "" : changeAfter(last);
             changedMillis = nowMillis;
         }
         return new MasterStore(store, registrant.broker().address(), origin(), false, change, changedMillis);
@@ -74,6 +74,12 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
         // A promoted slave has copied the last master, which may have taken its id since.
         Collection<String> slaves = group.stores().tailMap(1L).values();
         return !(registrant.isElected() || slaves.contains(store) || slaves.contains(last.id()));
+    }
+
+    private boolean isRestoreOf(MasterStore last) {
+        LostStore lost = group.lostStore();
+        boolean returns = (lost != null && isReturnOf(lost)) || (origin() != 0 && origin() < last.origin());
+        return registrant.claim().isInherited() && !returns;
     }
 
     private boolean isReturnOf(LostStore lost) {

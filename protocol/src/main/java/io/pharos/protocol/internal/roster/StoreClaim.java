@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id null if the store has none
  * @param origin under a controller, when the log's first epoch began, which all its replicas share; otherwise 0
- * @param isInherited whether the store has just got its identity with messages in it, as after a restore or a takeover
+ * @param isInherited whether the store had messages before it had its identity, as after a restore or a takeover
  * @param isClone whether a name server has seen another group run with this store since the broker started
  */
 public record StoreClaim(@Nullable String id, long origin, boolean isInherited, boolean isClone) {

@@ -46,8 +46,7 @@ public final class StoreIdentity {
     public synchronized void elected(List<Epoch> epochs) {
         if (!epochs.isEmpty()) {
             Epoch first = epochs.get(0);
-            claim = new StoreClaim(
-                    claim.id(), first.incarnation(), epochs.size() == 1 && first.start() > 0, claim.isClone());
+            claim = new StoreClaim(claim.id(), first.incarnation(), first.start() > 0, claim.isClone());
         }
     }
 
