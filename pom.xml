@@ -67,7 +67,6 @@
     <!-- A regular expression for the source files that the static checks cover. -->
     <checked.files>.*</checked.files>
     <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*|(?!${checked.files}).*</errorprone.options>
-    <pulsar.version>4.2.4</pulsar.version>
     <rocketmq.version>5.5.0</rocketmq.version>
 
     <!-- The last line for Java 17. -->
@@ -335,11 +334,6 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.pulsar</groupId>
-        <artifactId>pulsar-client-api</artifactId>
-        <version>${pulsar.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -54,11 +54,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- bench/client adds the implementation at run time. -->
-    <dependency>
-      <groupId>org.apache.pulsar</groupId>
-      <artifactId>pulsar-client-api</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-junit</artifactId>
@@ -118,7 +113,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Must be last: it bundles its own copies of the gRPC API's classes. Only bench/queue runs with it. -->
+    <!-- Must be last: it bundles its own copies of the gRPC API's classes. Only the queue benchmark runs with it. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>

@@ -1,0 +1,5 @@
+/** The benchmark of access control and quotas. */
+@NullMarked
+package io.pharos.bench.access;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The benchmark of single brokers. */
+@NullMarked
+package io.pharos.bench.broker;
+
+import org.jspecify.annotations.NullMarked;

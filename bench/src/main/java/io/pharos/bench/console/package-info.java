@@ -1,0 +1,5 @@
+/** The benchmark of the console. */
+@NullMarked
+package io.pharos.bench.console;
+
+import org.jspecify.annotations.NullMarked;
