@@ -16,11 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nonce the response must repeat it, which prevents the replay of a signed response; null for none
  */
-public record GetDecisions(@Field(NONCE) @Nullable String nonce) implements Request {
+public record GetDecisions(@Nullable String nonce) implements Request {
     public static final RequestSpec<GetDecisions> SPEC = HeaderMapper.spec(31_004, "GET_DECISIONS", GetDecisions.class);
-
-    private static final String NONCE = "nonce";
-    private static final String REQUEST_CODE = "answers";
 
     @Override
     public RequestSpec<GetDecisions> spec() {
@@ -38,7 +35,9 @@ public record GetDecisions(@Field(NONCE) @Nullable String nonce) implements Requ
      * @param code the request code; null if the peer does not send it
      * @param nonce of the request
      */
-    public record Answer(@Nullable String code, @Nullable String nonce) {
+    public record Answer(
+            @Field("answers") @Nullable String code,
+            @Nullable String nonce) {
 
         /** The fields of the response to a request. */
         public static Answer to(GetDecisions request) {
@@ -46,11 +45,11 @@ public record GetDecisions(@Field(NONCE) @Nullable String nonce) implements Requ
         }
 
         public static Answer decode(ExtFields ext) {
-            return new Answer(ext.get(REQUEST_CODE), ext.get(NONCE));
+            return HeaderMapper.decode(SPEC.name(), ext, Answer.class);
         }
 
         public ExtFields toExt() {
-            return ExtFields.builder().put(REQUEST_CODE, code).put(NONCE, nonce).build();
+            return HeaderMapper.encode(this);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.pharos.broker.replication.internal;
 
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.replication.FetchSnapshot;
 import io.pharos.protocol.internal.replication.Wire;
 import io.pharos.store.internal.replica.LogBase;
@@ -39,7 +40,7 @@ final class SnapshotFiles {
             Wire.writeList(
                     deletedTopics.entrySet(),
                     out,
-                    (topic, to) -> new FetchSnapshot.Entry(topic.getKey(), topic.getValue()).write(to));
+                    (topic, to) -> BinaryMapper.write(new FetchSnapshot.Entry(topic.getKey(), topic.getValue()), to));
         }
 
         static Base decode(byte[] bytes) {

@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.controller;
 
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import java.io.DataInputStream;
-import java.io.DataOutput;
 import java.io.IOException;
 
 /**
@@ -30,17 +30,7 @@ public record LogState(long start, long origin, boolean lacksUnexpired, boolean 
         return corrupt == other.corrupt ? staleState && !other.staleState : corrupt;
     }
 
-    void write(DataOutput out) throws IOException {
-        out.writeLong(start);
-        out.writeLong(origin);
-        out.writeBoolean(lacksUnexpired);
-        out.writeBoolean(corrupt);
-        out.writeBoolean(staleState);
-    }
-
     static LogState read(DataInputStream in) throws IOException {
-        return in.available() == 0
-                ? UNKNOWN
-                : new LogState(in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean(), in.readBoolean());
+        return in.available() == 0 ? UNKNOWN : BinaryMapper.read(in, LogState.class);
     }
 }

@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.controller;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Wire;
@@ -9,7 +10,6 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -162,16 +162,10 @@ public record ReplicaHeartbeat(
     }
 
     private void write(DataOutput out) throws IOException {
-        for (String text : List.of(identity.cluster, identity.group, identity.token, identity.address)) {
-            out.writeUTF(text);
-        }
-        out.writeLong(identity.incarnation);
-        out.writeLong(identity.intactSince);
-        out.writeInt(identity.minInSync);
-        out.writeInt(identity.timeoutMillis);
-        for (long number : new long[] {sequence, seenVersion, position.knownEpoch, position.lastEpoch, position.end}) {
-            out.writeLong(number);
-        }
+        BinaryMapper.write(identity, out);
+        out.writeLong(sequence);
+        out.writeLong(seenVersion);
+        BinaryMapper.write(position, out);
         out.writeUTF(health.name());
         out.writeBoolean(proposal != null);
         if (proposal != null) {
@@ -182,36 +176,26 @@ public record ReplicaHeartbeat(
                 to.writeLong(member.getValue());
             });
         }
-        log.write(out);
+        BinaryMapper.write(log, out);
         build.write(out);
         out.writeInt(usedLevel);
         if (!mirror.equals(Mirror.NONE)) {
-            out.writeBoolean(mirror.standby);
-            out.writeLong(mirror.foreignTerm);
-            out.writeLong(mirror.grantedTerm);
+            BinaryMapper.write(mirror, out);
         }
     }
 
     private static ReplicaHeartbeat read(DataInputStream in) throws IOException {
         return new ReplicaHeartbeat(
-                new Identity(
-                        in.readUTF(),
-                        in.readUTF(),
-                        in.readUTF(),
-                        in.readUTF(),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readInt(),
-                        in.readInt()),
+                BinaryMapper.read(in, Identity.class),
                 in.readLong(),
                 in.readLong(),
-                new Position(in.readLong(), in.readLong(), in.readLong()),
+                BinaryMapper.read(in, Position.class),
                 Health.valueOf(in.readUTF()),
                 in.readBoolean() ? new Proposal(in.readLong(), in.readLong(), readMembers(in)) : null,
                 LogState.read(in),
                 Build.read(in),
                 in.available() == 0 ? Build.BASE_LEVEL : in.readInt(),
-                in.available() == 0 ? Mirror.NONE : new Mirror(in.readBoolean(), in.readLong(), in.readLong()));
+                in.available() == 0 ? Mirror.NONE : BinaryMapper.read(in, Mirror.class));
     }
 
     private static Map<Long, Long> readMembers(DataInputStream in) throws IOException {

@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.controller;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInputStream;
@@ -13,12 +14,7 @@ import java.util.List;
  */
 public record VoterRequest(Operation operation, String voter) implements DeclaredRequest {
     public static final RequestSpec<VoterRequest> SPEC = new RequestSpec<>(
-            31_086,
-            "VOTER_REQUEST",
-            command -> Wire.decode(
-                    "VOTER_REQUEST",
-                    command.body(),
-                    in -> new VoterRequest(Operation.valueOf(in.readUTF()), in.readUTF())));
+            31_086, "VOTER_REQUEST", command -> Wire.decode("VOTER_REQUEST", command.body(), VoterRequest.class));
 
     /** The operation. */
     public enum Operation {
@@ -66,9 +62,6 @@ public record VoterRequest(Operation operation, String voter) implements Declare
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
-            out.writeUTF(operation.name());
-            out.writeUTF(voter);
-        }));
+        return ByteBuffer.wrap(Wire.encode(this, BinaryMapper::write));
     }
 }

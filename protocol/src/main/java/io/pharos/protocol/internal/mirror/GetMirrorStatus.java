@@ -1,12 +1,10 @@
 package io.pharos.protocol.internal.mirror;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.replication.Wire;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -49,37 +47,11 @@ public record GetMirrorStatus() implements HeaderRequest {
             List<Standby> standbys,
             List<Tail> tails) {
         public byte[] encode() {
-            return Wire.encode(this, (self, out) -> {
-                report.write(out);
-                out.writeLong(id);
-                out.writeUTF(role.name());
-                Wire.writeList(controllers, out, (address, to) -> to.writeUTF(address));
-                out.writeInt(minInSync);
-                out.writeInt(featureLevel);
-                out.writeUTF(movingTo);
-                out.writeUTF(problem);
-                log.write(out);
-                Wire.writeList(standbys, out, Standby::write);
-                Wire.writeList(tails, out, Tail::write);
-            });
+            return Wire.encode(this, BinaryMapper::write);
         }
 
         public static Status decode(ByteBuffer body) {
-            return Wire.decode(
-                    "GET_MIRROR_STATUS response",
-                    body,
-                    in -> new Status(
-                            GetRegion.Report.read(in),
-                            in.readLong(),
-                            Role.valueOf(in.readUTF()),
-                            Wire.readList(in, DataInput::readUTF),
-                            in.readInt(),
-                            in.readInt(),
-                            in.readUTF(),
-                            in.readUTF(),
-                            Log.read(in),
-                            Wire.readList(in, Standby::read),
-                            Wire.readList(in, Tail::read)));
+            return Wire.decode("GET_MIRROR_STATUS response", body, Status.class);
         }
     }
 
@@ -92,18 +64,8 @@ public record GetMirrorStatus() implements HeaderRequest {
      * @param silentMillis since a standby last followed a master; negative if it has not since its start
      * @param partial whether its first copy of the log is unfinished
      */
-    public record Log(long epoch, long end, long lastRecordMillis, long masterEnd, long silentMillis, boolean partial) {
-        private void write(DataOutput out) throws IOException {
-            for (long number : new long[] {epoch, end, lastRecordMillis, masterEnd, silentMillis}) {
-                out.writeLong(number);
-            }
-            out.writeBoolean(partial);
-        }
-
-        private static Log read(DataInput in) throws IOException {
-            return new Log(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
-        }
-    }
+    public record Log(
+            long epoch, long end, long lastRecordMillis, long masterEnd, long silentMillis, boolean partial) {}
 
     /**
      * A standby as the master sees it.
@@ -111,29 +73,8 @@ public record GetMirrorStatus() implements HeaderRequest {
      * @param lagBytes confirmed bytes that it has not acknowledged; negative if it has not reported to this master
      * @param lagMillis since it last had everything. It is at most as long as this broker has been the master
      */
-    public record Standby(String address, String region, boolean connected, long lagBytes, long lagMillis) {
-        private void write(DataOutput out) throws IOException {
-            out.writeUTF(address);
-            out.writeUTF(region);
-            out.writeBoolean(connected);
-            out.writeLong(lagBytes);
-            out.writeLong(lagMillis);
-        }
-
-        private static Standby read(DataInput in) throws IOException {
-            return new Standby(in.readUTF(), in.readUTF(), in.readBoolean(), in.readLong(), in.readLong());
-        }
-    }
+    public record Standby(String address, String region, boolean connected, long lagBytes, long lagMillis) {}
 
     /** A file with messages that the other region lacked when it was promoted. */
-    public record Tail(String name, long bytes) {
-        private void write(DataOutput out) throws IOException {
-            out.writeUTF(name);
-            out.writeLong(bytes);
-        }
-
-        private static Tail read(DataInput in) throws IOException {
-            return new Tail(in.readUTF(), in.readLong());
-        }
-    }
+    public record Tail(String name, long bytes) {}
 }

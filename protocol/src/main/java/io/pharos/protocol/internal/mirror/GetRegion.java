@@ -1,13 +1,10 @@
 package io.pharos.protocol.internal.mirror;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.replication.Wire;
-import java.io.DataInput;
-import java.io.DataInputStream;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,34 +40,11 @@ public record GetRegion() implements HeaderRequest {
         }
 
         public byte[] encode() {
-            return Wire.encode(this, Report::write);
-        }
-
-        void write(DataOutput out) throws IOException {
-            out.writeUTF(group);
-            out.writeUTF(region);
-            ActiveRegion.write(active, out);
-            out.writeUTF(master);
-            out.writeLong(masterEpoch);
-            Wire.writeList(members, out, (member, to) -> to.writeUTF(member));
-            out.writeBoolean(hasRecords);
-            out.writeBoolean(admitsCaller);
+            return Wire.encode(this, BinaryMapper::write);
         }
 
         public static Report decode(ByteBuffer body) {
-            return Wire.decode("GET_REGION response", body, Report::read);
-        }
-
-        static Report read(DataInputStream in) throws IOException {
-            return new Report(
-                    in.readUTF(),
-                    in.readUTF(),
-                    ActiveRegion.read(in),
-                    in.readUTF(),
-                    in.readLong(),
-                    Wire.readList(in, DataInput::readUTF),
-                    in.readBoolean(),
-                    in.readBoolean());
+            return Wire.decode("GET_REGION response", body, Report.class);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.replication;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 
@@ -10,17 +11,11 @@ import java.nio.ByteBuffer;
  */
 public record FetchRecord(long session, long offset) implements DeclaredRequest {
     public static final RequestSpec<FetchRecord> SPEC = new RequestSpec<>(
-            31_088,
-            "FETCH_RECORD",
-            command ->
-                    Wire.decode("FETCH_RECORD", command.body(), in -> new FetchRecord(in.readLong(), in.readLong())));
+            31_088, "FETCH_RECORD", command -> Wire.decode("FETCH_RECORD", command.body(), FetchRecord.class));
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(session)
-                .putLong(offset)
-                .flip();
+        return ByteBuffer.wrap(Wire.encode(this, BinaryMapper::write));
     }
 
     /**

@@ -1,10 +1,8 @@
 package io.pharos.protocol.internal.replication;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.DeclaredRequest;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -16,46 +14,24 @@ import java.util.List;
  */
 public record FetchSnapshot(long session, String file, long position) implements DeclaredRequest {
     public static final RequestSpec<FetchSnapshot> SPEC = new RequestSpec<>(
-            31_082,
-            "FETCH_SNAPSHOT",
-            command -> Wire.decode(
-                    "FETCH_SNAPSHOT",
-                    command.body(),
-                    in -> new FetchSnapshot(in.readLong(), in.readUTF(), in.readLong())));
+            31_082, "FETCH_SNAPSHOT", command -> Wire.decode("FETCH_SNAPSHOT", command.body(), FetchSnapshot.class));
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
-            out.writeLong(session);
-            out.writeUTF(file);
-            out.writeLong(position);
-        }));
+        return ByteBuffer.wrap(Wire.encode(this, BinaryMapper::write));
     }
 
     /** A name with a number: a file and its size, or a topic and an offset. */
-    public record Entry(String name, long value) {
-        public void write(DataOutput out) throws IOException {
-            out.writeUTF(name);
-            out.writeLong(value);
-        }
-
-        public static Entry read(DataInput in) throws IOException {
-            return new Entry(in.readUTF(), in.readLong());
-        }
-    }
+    public record Entry(String name, long value) {}
 
     /** The snapshot's log offset and its files. */
     public record Manifest(long offset, List<Entry> files) {
         public byte[] encode() {
-            return Wire.encode(this, (self, out) -> {
-                out.writeLong(offset);
-                Wire.writeList(files, out, Entry::write);
-            });
+            return Wire.encode(this, BinaryMapper::write);
         }
 
         public static Manifest decode(ByteBuffer body) {
-            return Wire.decode(
-                    "snapshot manifest", body, in -> new Manifest(in.readLong(), Wire.readList(in, Entry::read)));
+            return Wire.decode("snapshot manifest", body, Manifest.class);
         }
     }
 }

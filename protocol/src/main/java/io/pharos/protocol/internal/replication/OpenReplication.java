@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.replication;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -74,21 +75,11 @@ public record OpenReplication(
     /** The session, and the master's log. */
     public record Answer(long session, long start, long end, int segmentBytes, List<Epoch> epochs) {
         public byte[] encode() {
-            return Wire.encode(this, (self, out) -> {
-                out.writeLong(session);
-                out.writeLong(start);
-                out.writeLong(end);
-                out.writeInt(segmentBytes);
-                Wire.writeList(epochs, out, Epoch::write);
-            });
+            return Wire.encode(this, BinaryMapper::write);
         }
 
         public static Answer decode(ByteBuffer body) {
-            return Wire.decode(
-                    "OPEN_REPLICATION response",
-                    body,
-                    in -> new Answer(
-                            in.readLong(), in.readLong(), in.readLong(), in.readInt(), Wire.readList(in, Epoch::read)));
+            return Wire.decode("OPEN_REPLICATION response", body, Answer.class);
         }
     }
 }

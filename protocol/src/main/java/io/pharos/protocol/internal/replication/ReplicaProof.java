@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.replication;
 
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import java.nio.ByteBuffer;
 
@@ -13,16 +14,10 @@ import java.nio.ByteBuffer;
  */
 public record ReplicaProof(boolean challenge, long nonce) implements DeclaredRequest {
     public static final RequestSpec<ReplicaProof> SPEC = new RequestSpec<>(
-            31_089,
-            "REPLICA_PROOF",
-            command -> Wire.decode(
-                    "REPLICA_PROOF", command.body(), in -> new ReplicaProof(in.readBoolean(), in.readLong())));
+            31_089, "REPLICA_PROOF", command -> Wire.decode("REPLICA_PROOF", command.body(), ReplicaProof.class));
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
-            out.writeBoolean(challenge);
-            out.writeLong(nonce);
-        }));
+        return ByteBuffer.wrap(Wire.encode(this, BinaryMapper::write));
     }
 }

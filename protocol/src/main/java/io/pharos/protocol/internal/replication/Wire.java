@@ -3,6 +3,7 @@ package io.pharos.protocol.internal.replication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.mapping.BinaryMapper;
 import io.pharos.protocol.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -56,6 +57,11 @@ public final class Wire {
                     ResponseCode.INVALID_PARAMETER,
                     what + " is malformed: " + Quoted.bounded(malformed.toString()) + "; is the peer a Pharos server?");
         }
+    }
+
+    /** Decodes a record that {@link BinaryMapper} has written. */
+    public static <T> T decode(String what, ByteBuffer body, Class<T> type) {
+        return decode(what, body, in -> BinaryMapper.read(in, type));
     }
 
     public static <T> void writeList(Collection<T> values, DataOutput out, Writer<T> writer) throws IOException {
