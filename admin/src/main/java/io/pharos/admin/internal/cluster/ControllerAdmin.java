@@ -272,7 +272,7 @@ public final class ControllerAdmin {
 
     /** Makes the controller forget a replica that is down and not in the sync state set. */
     public void remove(Roster members, List<String> controllers, String broker, long replica) {
-        client.call(leader(controllers), new RemoveReplicas(broker, List.of(replica)));
+        forget(controllers, broker, List.of(replica));
         try {
             members.change(new ChangeBrokerRoster(broker, null, replica));
         } catch (AdminException unchanged) {
@@ -282,7 +282,21 @@ public final class ControllerAdmin {
 
     /** Makes the controller forget a group whose replicas are all down. */
     public void removeGroup(List<String> controllers, String broker) {
-        client.call(leader(controllers), new RemoveReplicas(broker, List.of()));
+        forget(controllers, broker, List.of());
+    }
+
+    /** No ids stand for all. */
+    private void forget(List<String> controllers, String broker, List<Long> ids) {
+        ChangeExecutor.require(ChangePlan.onServers(
+                client,
+                List.of(leader(controllers)),
+                leader -> Step.of(() -> {
+                            client.call(leader, new RemoveReplicas(broker, ids));
+                            return "removed";
+                        })
+                        .verifiedBy(() -> group(leader, broker).stream()
+                                .flatMap(group -> group.replicas().stream())
+                                .noneMatch(replica -> ids.isEmpty() || ids.contains(replica.id())))));
     }
 
     /** The address of the leader. Throws if there is none. */

@@ -172,8 +172,19 @@ public final class DeadLetters {
                 matches.value().entrySet()) {
             if (match.getValue().isPresent()) {
                 BrokerClient target = targetFor(match.getKey(), group);
-                Resender.send(target, topicFor(target, group), match.getValue().get(), 0, 0)
-                        .verify();
+                ChangeExecutor.require(ChangePlan.onServers(
+                        client,
+                        List.of(target.name()),
+                        name -> Step.of(() -> {
+                            Resender.send(
+                                            target,
+                                            topicFor(target, group),
+                                            match.getValue().get(),
+                                            0,
+                                            0)
+                                    .verify();
+                            return "resent";
+                        })));
                 return new Outcome(match.getKey().name(), true, "1 resent");
             }
         }

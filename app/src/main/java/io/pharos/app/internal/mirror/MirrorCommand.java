@@ -1,5 +1,8 @@
 package io.pharos.app.internal.mirror;
 
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
+import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -71,7 +74,10 @@ public final class MirrorCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            members().broker(broker).call(new RemoveStandby(address));
+            ChangeExecutor.require(ChangePlan.onServers(
+                    admin(),
+                    List.of(broker),
+                    name -> Step.call(members().broker(name), new RemoveStandby(address), "removed")));
             if (output().isJson()) {
                 output().json(new TreeMap<>(Map.of("broker", broker, "removed", address)));
             } else {
