@@ -142,6 +142,11 @@ final class Model {
             // Its send has not returned yet, and the next replay will have it.
             return;
         }
+        if (!hasStarted(member)) {
+            // The last receive of a stopped member has outlasted the topic's deletion, and starts the group anew.
+            started(member);
+            stopped(member);
+        }
         int reader = readerOf(member);
         Claim claim = claim(reader, message);
         boolean isRepeat = claim.successes > 0 && !claim.isOwed;

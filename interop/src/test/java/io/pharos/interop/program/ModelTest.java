@@ -47,6 +47,19 @@ class ModelTest {
     }
 
     @Test
+    void lastReceiveOfAStoppedMemberMayGetAMessageOfARecreatedTopic() {
+        Model model = withMessages(Way.GRPC_SIMPLE, From.LAST);
+        model.started(0);
+        model.stopped(0);
+        model.lost(List.of("a"), true);
+        model.sent(new Message(0, Outcome.GOOD, new Queue("a", 0), 0, true));
+
+        model.delivered(0, 0, true);
+
+        assertThat(broken(model)).isEmpty();
+    }
+
+    @Test
     void aDisturbanceExplainsARepeatOnlyUntilTheCommit() {
         Model model = withMessages(Way.PUSH, From.FIRST, Outcome.GOOD);
         model.started(0);
