@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Operates real servers through Chromium. Any script error, policy violation or request to another host fails a test. */
 @Tag(Tags.INTEGRATION)
+@Tag(Tags.BROWSER)
 class BrowserTest {
     private static final String MARKUP = "<img id=injected src=x onerror=alert(1)><b>bold</b>";
 

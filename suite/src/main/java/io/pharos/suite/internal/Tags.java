@@ -17,6 +17,9 @@ public final class Tags {
     /** Runs again in {@code ./verify --soak}, with the counts and seeds of {@link Soak}. */
     public static final String SCALED = "scaled";
 
+    /** Drives Chromium, which aborts its requests whenever a network address of the machine changes. */
+    public static final String BROWSER = "browser";
+
     /** A Jazzer target, which runs in a process of its own. */
     public static final String FUZZ = "fuzz";
 

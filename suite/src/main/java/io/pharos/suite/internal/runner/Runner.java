@@ -54,8 +54,7 @@ public final class Runner {
                 List.of(
                         // A cluster under load keeps two cores busy, and two that share them miss their timeouts.
                         new Schedule.Limit(TestClass::isCluster, limit("cluster.forks", Math.max(1, cores() / 2))),
-                        new Schedule.Limit(
-                                test -> test.module().equals("interop"), limit("interop.forks", Integer.MAX_VALUE))));
+                        new Schedule.Limit(TestClass::isInterop, limit("interop.forks", Integer.MAX_VALUE))));
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {

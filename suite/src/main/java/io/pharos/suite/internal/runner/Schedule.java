@@ -43,7 +43,7 @@ final class Schedule {
     }
 
     /**
-     * Starts a class, unless the limits allow none.
+     * Starts a class, unless the limits and the running classes allow none.
      *
      * @param idle the last class of each JVM that has nothing to do
      */
@@ -69,9 +69,11 @@ final class Schedule {
     }
 
     private boolean isAllowed(TestClass test) {
-        return limits.stream()
-                .filter(limit -> limit.classes().test(test))
-                .allMatch(limit -> running.stream().filter(limit.classes()).count() < limit.max());
+        return running.stream().noneMatch(test::conflictsWith)
+                && limits.stream()
+                        .filter(limit -> limit.classes().test(test))
+                        .allMatch(limit ->
+                                running.stream().filter(limit.classes()).count() < limit.max());
     }
 
     /** The work that each JVM of the class's module would have left with one more JVM. */

@@ -18,6 +18,20 @@ record TestClass(String module, String name, Set<String> tags, Variant variant, 
         return !isCluster() && !tags.contains(Tags.INTEGRATION);
     }
 
+    boolean isInterop() {
+        return module.equals("interop");
+    }
+
+    /** Whether the two must not run at the same time. */
+    boolean conflictsWith(TestClass other) {
+        return disturbs(other) || other.disturbs(this);
+    }
+
+    /** Only the module {@code interop} simulates hosts, for which it adds and removes network addresses of this machine. */
+    private boolean disturbs(TestClass other) {
+        return isInterop() && other.tags.contains(Tags.BROWSER);
+    }
+
     /** The typical duration of its kind, in seconds. */
     int weight() {
         return isCluster() ? 150 : isUnit() ? 2 : 25;

@@ -32,6 +32,32 @@ class ScheduleTest {
     }
 
     @Test
+    void aBrowserNeverRunsBesideAClassThatMayChangeTheNetwork() {
+        TestClass before = test("interop", "Before", Tags.CLUSTER);
+        TestClass browser = test("console", "Browser", Tags.INTEGRATION, Tags.BROWSER);
+        Schedule schedule = new Schedule(List.of(before, browser), List.of());
+
+        assertThat(schedule.start(List.of())).contains(before);
+        assertThat(schedule.start(List.of())).isEmpty();
+        schedule.finish(before);
+        assertThat(schedule.start(List.of())).contains(browser);
+    }
+
+    @Test
+    void aBrowserDelaysOnlyTheClassesThatMayChangeTheNetwork() {
+        TestClass browser = test("console", "Browser", Tags.INTEGRATION, Tags.BROWSER);
+        TestClass after = test("interop", "After");
+        TestClass harmless = test("base", "Harmless");
+        Schedule schedule = new Schedule(List.of(browser, after, harmless), List.of());
+
+        assertThat(schedule.start(List.of())).contains(browser);
+        assertThat(schedule.start(List.of())).contains(harmless);
+        assertThat(schedule.start(List.of())).isEmpty();
+        schedule.finish(browser);
+        assertThat(schedule.start(List.of())).contains(after);
+    }
+
+    @Test
     void aJvmStaysWithItsModule() {
         TestClass next = test("base", "Next");
         Schedule schedule = new Schedule(List.of(test("broker", "Slow", Tags.INTEGRATION), next), List.of());
