@@ -128,9 +128,11 @@ final class ProgramRun {
         }
         boolean isFirst = !history.model().hasStarted(member);
         int queues = way == Way.POP ? cluster.groups().size() : traffic.queues().size();
+        // Apache's broker fixes a broadcasting consumer's start only when that has found its queues.
+        boolean awaitsQueues = isFirst || (way == Way.BROADCAST && cluster.isApache());
         history.add("member " + member + " starts", model -> model.started(member));
         running.add(member);
-        hosts.of(program.library(), member).run("start", name, member, way, program.from(), isFirst ? queues : 0);
+        hosts.of(program.library(), member).run("start", name, member, way, program.from(), awaitsQueues ? queues : 0);
     }
 
     private void stop(int member) {
