@@ -110,13 +110,21 @@ class GroupStartTest {
     }
 
     private void subscribe(Broker target, String type, String model) throws Exception {
+        subscribe(target, type, model, now());
+    }
+
+    private long now() {
+        return Clock.system().wallMillis() + Duration.ofMinutes(minutes).toMillis();
+    }
+
+    private void subscribe(Broker target, String type, String model, long version) throws Exception {
         Membership member = new Membership(
                 "g",
                 type,
                 model,
                 "CONSUME_FROM_LAST_OFFSET",
                 false,
-                new TreeMap<>(Map.of("T", Subscription.toTags("T", "*", 1))));
+                new TreeMap<>(Map.of("T", Subscription.toTags("T", "*", version))));
         ask(
                 target,
                 HeartBeat.of(
@@ -131,22 +139,8 @@ class GroupStartTest {
 
     private List<String> readFromLast(Broker target, String type) throws Exception {
         if (type.equals(POP)) {
-            return BrokerRig.bodies(ask(
-                    target,
-                    new PopMessage(
-                            "g",
-                            "T",
-                            -1,
-                            32,
-                            600_000,
-                            0,
-                            Clock.system().wallMillis()
-                                    + Duration.ofMinutes(minutes).toMillis(),
-                            false,
-                            null,
-                            null,
-                            false,
-                            null)));
+            return BrokerRig.bodies(
+                    ask(target, new PopMessage("g", "T", -1, 32, 600_000, 0, now(), false, null, null, false, null)));
         }
         Command stored = group.rig.ask(target, new QueryConsumerOffset("g", "T", 0, null));
         return read(
@@ -373,6 +367,51 @@ class GroupStartTest {
         assertThat(read(broker, PUSH, end(broker)))
                 .as("a running consumer may look up the end")
                 .isEmpty();
+    }
+
+    @Test
+    void runningBroadcastingConsumerReadsAnAddedBrokerGroupThatItsRebalanceFinds() throws Exception {
+        Broker added = startOther();
+        send(added, "new0", "new1");
+        aMinutePasses();
+
+        long end = end(added);
+        subscribe(added, PUSH, "BROADCASTING");
+
+        assertThat(read(added, PUSH, end)).containsExactly("new0", "new1");
+    }
+
+    @Test
+    void runningBroadcastingConsumerReadsAnAddedBrokerGroupThatItsHeartbeatFinds() throws Exception {
+        long started = now();
+        Broker added = startOther();
+        send(added, "new0", "new1");
+        aMinutePasses();
+
+        subscribe(added, PUSH, "BROADCASTING", started);
+        long end = end(added);
+        subscribe(added, PUSH, "BROADCASTING");
+
+        assertThat(read(added, PUSH, end)).containsExactly("new0", "new1");
+    }
+
+    @Test
+    void slowClockGivesANewBroadcastingConsumerNothingOldFromAnEstablishedQueue() throws Exception {
+        aMinutePasses();
+        send(broker, "old2");
+        aMinutePasses();
+
+        subscribe(broker, PUSH, "BROADCASTING", now() - Duration.ofHours(1).toMillis());
+
+        assertThat(read(broker, PUSH, end(broker))).isEmpty();
+    }
+
+    @Test
+    void newBroadcastingLitePullConsumerMayLookUpTheEndBeforeItsHeartbeat() throws Exception {
+        long end = end(broker);
+        subscribe(broker, LITE_PULL, "BROADCASTING");
+
+        assertThat(read(broker, LITE_PULL, end)).isEmpty();
     }
 
     @Test

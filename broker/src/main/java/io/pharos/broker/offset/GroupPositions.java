@@ -16,6 +16,7 @@ import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.position.internal.StaleCommits;
 import io.pharos.broker.position.internal.Starts;
+import io.pharos.broker.position.internal.SubscriptionTime;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
@@ -35,9 +36,6 @@ import org.slf4j.LoggerFactory;
 /** Gathers the facts for each decision, and stores its result in the offset table. Thread-safe. */
 final class GroupPositions implements Positions {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPositions.class);
-
-    /** Apache RocketMQ's consumers find an added queue at their next route poll and rebalance, within a minute. */
-    private static final Duration QUEUE_DISCOVERY = Duration.ofMinutes(2);
 
     private final Generations generations;
     private final GroupStarts starts;
@@ -103,13 +101,13 @@ final class GroupPositions implements Positions {
 
     @Override
     public @Nullable Redirect pull(
-            Caller sender, long offset, boolean isContinuation, Decisions.Buffer buffer, long subscribedMillis) {
+            Caller sender, long offset, boolean isContinuation, Decisions.Buffer buffer, SubscriptionTime subscribed) {
         Caller caller = identified(sender);
         // Read first, so that a break in between leaves the caller in doubt.
         String generation = generation(caller.topic());
         Evidence evidence = evidenceForPull(caller, offset);
         long validTo = evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
-        long owedFrom = endLookups.startsAtEnd(caller, offset) ? owedFrom(caller, offset, subscribedMillis) : offset;
+        long owedFrom = endLookups.startsAtEnd(caller, offset) ? owedFrom(caller, offset, subscribed) : offset;
         Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation, buffer, owedFrom);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
         if (redirect != null) {
@@ -131,10 +129,13 @@ final class GroupPositions implements Positions {
     }
 
     /** Where a consumer belongs that has found no offset, and so starts at the end. */
-    private long owedFrom(Caller caller, long end, long subscribedMillis) {
+    private long owedFrom(Caller caller, long end, SubscriptionTime subscribed) {
         if (caller.kind() == Caller.Kind.BROADCAST) {
-            long since = Math.max(subscribedMillis, clock.wallMillis() - QUEUE_DISCOVERY.toMillis());
-            return subscribedMillis == Long.MAX_VALUE ? end : ends.firstSince(caller.topic(), caller.queueId(), since);
+            long earliest = clock.wallMillis() - EndLookups.QUEUE_DISCOVERY.toMillis();
+            boolean isNewQueue = ends.firstSince(caller.topic(), caller.queueId(), earliest)
+                    <= bounds.minOffset(caller.topic(), caller.queueId());
+            long since = Math.max(subscribed.millis(isNewQueue), earliest);
+            return since == Long.MAX_VALUE ? end : ends.firstSince(caller.topic(), caller.queueId(), since);
         }
         long start = endLookups.startOf(caller);
         // A push consumer never seeks, so its query has failed if its group has an offset.

@@ -179,6 +179,27 @@ final class FixedPrograms {
         return new Batch(Topology.TWO_GROUPS_BEHIND_BALANCER, programs);
     }
 
+    /** Running consumers that start at the end get the first messages of a new broker group, and of a new store. */
+    static Batch withNewStores() {
+        return new Batch(
+                Topology.ONE_GROUP,
+                Stream.of(JAVA_4_9_7, JAVA_5_5_0)
+                        .map(library -> Program.of(
+                                library,
+                                BROADCAST,
+                                LAST,
+                                new Start(0),
+                                new Start(2),
+                                new Send(2),
+                                SETTLE,
+                                Fault.ADD_GROUP,
+                                new Send(2),
+                                SETTLE,
+                                Fault.REPLACE_BROKER,
+                                new Send(3)))
+                        .toList());
+    }
+
     static Batch throughAnElection() {
         return new Batch(Topology.ELECTED, everyWayThrough(ELECT, JAVA_5_5_0));
     }

@@ -7,6 +7,7 @@ import io.pharos.interop.program.Cluster.Servers;
 import io.pharos.suite.internal.Tags;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,13 @@ class FixedProgramsTest {
     static Stream<Batch> batches() {
         return Stream.of(
                 FixedPrograms.afterAKill(), FixedPrograms.behindABalancer(), FixedPrograms.throughAnElection());
+    }
+
+    /** {@code GroupStartTest} replays these clients' requests in every run. */
+    @Test
+    @Tag(Tags.SOAK)
+    void broadcastingConsumersSkipNothingOfANewStore() {
+        noPromiseIsBroken(FixedPrograms.withNewStores());
     }
 
     @ParameterizedTest(name = "{index}")

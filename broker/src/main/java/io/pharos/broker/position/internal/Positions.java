@@ -18,10 +18,11 @@ public interface Positions {
      * Decides on a pull, and returns null if it is served.
      *
      * @param isContinuation see {@link Decisions.Claim}
-     * @param subscribedMillis since when a broadcasting caller has subscribed; {@link Long#MAX_VALUE} if that is not known
+     * @param subscribed since when a broadcasting caller has subscribed
      */
     @Nullable
-    Redirect pull(Caller caller, long offset, boolean isContinuation, Decisions.Buffer buffer, long subscribedMillis);
+    Redirect pull(
+            Caller caller, long offset, boolean isContinuation, Decisions.Buffer buffer, SubscriptionTime subscribed);
 
     /**
      * Decides on a commit. Pops continue at an accepted offset.

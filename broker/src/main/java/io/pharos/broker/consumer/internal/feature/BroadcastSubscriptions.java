@@ -2,6 +2,10 @@ package io.pharos.broker.consumer.internal.feature;
 
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.Member;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.EndLookups;
+import io.pharos.broker.position.internal.SubscriptionTime;
+import io.pharos.protocol.broker.PullMessage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -16,13 +20,15 @@ final class BroadcastSubscriptions {
     private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(2);
 
     private final Clients clients;
+    private final EndLookups lookups;
 
     /** The client ids by group. */
     private volatile Map<String, Set<String>> restored = Map.of();
 
     private volatile long startMillis;
 
-    BroadcastSubscriptions(Clients clients) {
+    BroadcastSubscriptions(Clients clients, EndLookups lookups) {
+        this.lookups = lookups;
         this.clients = clients;
     }
 
@@ -36,16 +42,22 @@ final class BroadcastSubscriptions {
                         Collectors.mapping(member -> member.clientId(), Collectors.toSet())));
     }
 
-    /** In milliseconds since 1970; {@link Long#MAX_VALUE} if it is not known. */
-    long sinceMillis(String group, long connectionId) {
-        Set<String> returning = restored.getOrDefault(group, Set.of());
-        Member member = clients.member(group, connectionId);
-        if (member == null) {
-            // A new consumer sends its heartbeat before it pulls.
-            return returning.isEmpty() ? Long.MAX_VALUE : startMillis;
+    SubscriptionTime of(PullMessage pull, Caller caller) {
+        Set<String> returning = restored.getOrDefault(caller.group(), Set.of());
+        Member member = clients.member(caller.group(), caller.connection().id());
+        // A new consumer sends its heartbeat before it pulls.
+        boolean hasReturned = member == null
+                ? !returning.isEmpty()
+                : returning.contains(member.clientId())
+                        && member.subscribedMillis() - startMillis < RETURN_TIMEOUT.toMillis();
+        if (hasReturned) {
+            return SubscriptionTime.seen(startMillis);
         }
-        boolean hasReturned = returning.contains(member.clientId())
-                && member.subscribedMillis() - startMillis < RETURN_TIMEOUT.toMillis();
-        return hasReturned ? startMillis : member.subscribedMillis();
+        long seen = member == null ? Long.MAX_VALUE : member.subscribedMillis();
+        // Only a push consumer pulls without a subscription.
+        boolean isPushed = member == null
+                ? !pull.has(PullMessage.SUBSCRIPTION)
+                : member.membership().isPushed();
+        return isPushed ? new SubscriptionTime(seen, lookups.subscribedMillis(caller)) : SubscriptionTime.seen(seen);
     }
 }

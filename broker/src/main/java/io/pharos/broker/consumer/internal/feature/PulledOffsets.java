@@ -9,6 +9,7 @@ import io.pharos.broker.position.internal.Decisions.Buffer;
 import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.position.internal.PullPositions;
 import io.pharos.broker.position.internal.Redirect;
+import io.pharos.broker.position.internal.SubscriptionTime;
 import io.pharos.broker.pull.Progress;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Language;
@@ -57,7 +58,7 @@ public final class PulledOffsets implements Progress, PullPositions {
         this.stuck = stuck;
         this.logLimiter = logLimiter;
         this.groups = groups;
-        broadcasts = new BroadcastSubscriptions(clients);
+        broadcasts = new BroadcastSubscriptions(clients, positions.endLookups());
     }
 
     /** The broker starts, and has restored its members. */
@@ -136,10 +137,9 @@ public final class PulledOffsets implements Progress, PullPositions {
     private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale, Buffer ifBehind) {
         long finishedTo = pull.has(PullMessage.COMMIT) ? pull.commitOffset() : 0;
         Buffer buffer = finishedTo >= pull.queueOffset() ? Buffer.EMPTY : ifBehind;
-        long subscribedMillis = caller.kind() == Caller.Kind.BROADCAST
-                ? broadcasts.sinceMillis(caller.group(), caller.connection().id())
-                : Long.MAX_VALUE;
-        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer, subscribedMillis);
+        SubscriptionTime subscribed =
+                caller.kind() == Caller.Kind.BROADCAST ? broadcasts.of(pull, caller) : SubscriptionTime.UNKNOWN;
+        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer, subscribed);
         if (redirect != null && redirect.crossesBreak() && logLimiter.allows()) {
             LOG.warn(
                     "consumer moved back because its offset is from before a break group=[{}] topic=[{}] queue=[{}]"

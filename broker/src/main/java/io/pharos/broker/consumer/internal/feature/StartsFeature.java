@@ -11,6 +11,7 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.position.internal.EndLookups;
 import io.pharos.broker.position.internal.Start;
 import io.pharos.broker.position.internal.StartPeers;
 import io.pharos.broker.position.internal.Starts;
@@ -76,11 +77,19 @@ public final class StartsFeature implements Feature {
         HeartBeatBody body = HeartBeatBody.decode(encoded, skipped -> {});
         for (String group : body.consumerGroups().keySet()) {
             Member member = clients.member(group, exchange.connection().id());
-            if (member != null && !member.membership().isBroadcasting()) {
-                boolean isNew = member.subscribedMillis() >= arrivalMillis;
+            if (member == null) {
+                continue;
+            }
+            boolean isNew = member.subscribedMillis() >= arrivalMillis;
+            if (!member.membership().isBroadcasting()) {
                 member.subscriptions().keySet().stream()
                         .filter(topic -> !topic.startsWith(Names.RETRY))
                         .forEach(topic -> subscribed(member.membership(), topic, isNew));
+            } else if (isNew) {
+                EndLookups lookups = offsets.positions().endLookups();
+                member.subscriptions()
+                        .forEach((topic, subscription) ->
+                                lookups.subscribed(exchange.connection().id(), topic, subscription.version()));
             }
         }
         return reply;
