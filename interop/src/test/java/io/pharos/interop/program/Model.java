@@ -56,6 +56,9 @@ final class Model {
         /** Whether it is owed for the first time, so that no later message may overtake it. */
         boolean isInOrder;
 
+        /** The resets at which a member may have fetched it without having processed it. Each asks for one repeat. */
+        int requestedRepeats;
+
         int successes;
         int failures;
     }
@@ -159,7 +162,11 @@ final class Model {
                     .ifPresent(earlier -> violations.add(new Violation(
                             Rule.OUT_OF_ORDER, "member " + member + " got " + message + " before " + earlier)));
         }
-        repeats += isRepeat ? 1 : 0;
+        if (isRepeat && claim.requestedRepeats > 0) {
+            claim.requestedRepeats--;
+        } else if (isRepeat) {
+            repeats++;
+        }
         claim.isOwed &= !success;
         claim.successes += success ? 1 : 0;
         claim.failures += success ? 0 : 1;
@@ -227,6 +234,7 @@ final class Model {
         for (Message message : stored()) {
             Claim claim = claim(reader, message);
             boolean isAhead = message.number() >= first;
+            claim.requestedRepeats += isAhead && claim.isOwed && !running.isEmpty() ? 1 : 0;
             claim.isInOrder &= claim.isOwed;
             claim.isOwed = isAhead
                     && (claim.isOwed || (isBinding && message.isCertain() && !maybeRemoved.contains(message.number())));

@@ -76,6 +76,20 @@ class ModelTest {
     }
 
     @Test
+    void aResetAsksForOneRepeatOfAMessageThatIsOnItsWay() {
+        Model model = withMessages(Way.GRPC_PUSH, From.FIRST, Outcome.GOOD);
+        model.started(0);
+        model.reset(0);
+
+        model.delivered(0, 0, true);
+        model.delivered(0, 0, true);
+        assertThat(model.repeats()).isZero();
+
+        model.delivered(0, 0, true);
+        assertThat(model.repeats()).isOne();
+    }
+
+    @Test
     void eachBroadcastingMemberIsOwedEveryMessage() {
         Model model = withMessages(Way.BROADCAST, From.FIRST, Outcome.GOOD);
         model.started(0);

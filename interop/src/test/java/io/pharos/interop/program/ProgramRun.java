@@ -291,6 +291,11 @@ final class ProgramRun {
         if (losesCommits) {
             history.add("commits may be lost", model -> model.commitsLost(Hosts.EXPOSED_MEMBER));
         }
+        if (forgetsOffsetsAt(fault)) {
+            running.forEach(member ->
+                    history.add("member " + member + " may forget its offsets", model -> model.commitsLost(member)));
+            observer.distrustCommits();
+        }
         if (fault == Fault.REPLACE_BROKER && cluster.losesReplacedStore()) {
             lose(List.of(broker));
         } else if (fault == Fault.DRAIN) {
@@ -299,6 +304,15 @@ final class ProgramRun {
             // It resumes with what it has fetched, whatever the others have committed.
             observer.distrustCommits();
         }
+    }
+
+    /** A broadcasting consumer of 4.9 drops the offsets of a broker group that leaves the route, and then reads it from the start. */
+    private boolean forgetsOffsetsAt(Fault fault) {
+        return way == Way.BROADCAST
+                && program.library() == Library.JAVA_4_9_7
+                && program.from() == From.FIRST
+                && cluster.groups().size() > 1
+                && (fault == Fault.RESTART_BROKER || fault == Fault.KILL_BROKER);
     }
 
     void recoverFrom(Fault fault) {
