@@ -89,6 +89,18 @@ class WholeTopicTest {
         assertThat(receive(client, naming("a", 0)).bodies()).containsExactly("at once");
     }
 
+    /** Apache RocketMQ's tools ask only the brokers in this route for a group's lag. */
+    @Test
+    void theRouteOfAGroupsRetryTopicHasEveryBrokerGroupThatItReads() throws Exception {
+        start("PROXY");
+        send(b.connect("producer"), message("elsewhere"));
+        ReceiveMessageRequest.Builder request = naming("a", LONG);
+
+        assertThat(receive(client, request).bodies()).containsExactly("elsewhere");
+
+        cluster.awaitRoute("%RETRY%" + request.getGroup().getName(), 2);
+    }
+
     @Test
     void idleReceivesShareTheirRequestsAndLeaseOnlyWhatTheyDeliver() throws Exception {
         start("PROXY");

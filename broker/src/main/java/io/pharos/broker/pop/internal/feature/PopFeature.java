@@ -98,6 +98,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
     private final PopHandlers handlers;
     private final PopConsumers consumers = new PopConsumers();
     private final UnorderedReads unordered;
+    private final RetryRoutes retryRoutes;
     private final ExtensionPoint<LiteReceipts> lite = new ExtensionPoint<>(LiteReceipts.class);
     private final ExtensionPoint<PopListener> listeners = new ExtensionPoint<>(PopListener.class);
 
@@ -152,6 +153,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
                         context.logLimiter()));
         unordered = new UnorderedReads(topics::find, groups::find, context.clock(), context.logLimiter());
         handlers = new PopHandlers(service, statistics, context.guard(), lite, consumers, unordered);
+        retryRoutes = new RetryRoutes(topics, groups, threads.creating, context.clock());
         modes = new RequestModes(
                 config.get().configFolder().resolve("messageRequestMode.json"), FileOps.system(), storage.state());
     }
@@ -225,6 +227,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
                         .onAll(Resource.Kind.GROUP, Resource.Kind.TOPIC)
                         .onAnyReplica());
         handlers.enter(table, threads.reading);
+        table.intercept(PopMessage.SPEC.code(), retryRoutes::pop);
         new AssignmentHandlers(
                         modes,
                         clients.names(),
