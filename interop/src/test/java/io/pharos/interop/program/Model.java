@@ -56,7 +56,7 @@ final class Model {
         /** Whether it is owed for the first time, so that no later message may overtake it. */
         boolean isInOrder;
 
-        /** The resets at which a member may have fetched it without having processed it. Each asks for one repeat. */
+        /** The resets that ask for a repeat without making it owed: a member may ignore them, or had just fetched it. */
         int requestedRepeats;
 
         int successes;
@@ -234,7 +234,7 @@ final class Model {
         for (Message message : stored()) {
             Claim claim = claim(reader, message);
             boolean isAhead = message.number() >= first;
-            claim.requestedRepeats += isAhead && claim.isOwed && !running.isEmpty() ? 1 : 0;
+            claim.requestedRepeats += isAhead && (!isBinding || (claim.isOwed && !running.isEmpty())) ? 1 : 0;
             claim.isInOrder &= claim.isOwed;
             claim.isOwed = isAhead
                     && (claim.isOwed || (isBinding && message.isCertain() && !maybeRemoved.contains(message.number())));

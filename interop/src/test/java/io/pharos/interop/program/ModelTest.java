@@ -90,6 +90,18 @@ class ModelTest {
     }
 
     @Test
+    void aBroadcastingMemberThatFollowsAResetRepeatsNothing() {
+        Model model = withMessages(Way.BROADCAST, From.FIRST, Outcome.GOOD);
+        model.started(0);
+        model.delivered(0, 0, true);
+        model.reset(0);
+
+        model.delivered(0, 0, true);
+
+        assertThat(model.repeats()).isZero();
+    }
+
+    @Test
     void eachBroadcastingMemberIsOwedEveryMessage() {
         Model model = withMessages(Way.BROADCAST, From.FIRST, Outcome.GOOD);
         model.started(0);

@@ -35,6 +35,8 @@ final class ProgramRun {
     /** Whether the consumers may not have followed a move yet. A new message in each queue shows that they have. */
     private boolean isMoving;
 
+    private boolean isResetPending;
+
     private Optional<Violation> violation = Optional.empty();
 
     ProgramRun(String name, History history, Cluster cluster, Hosts hosts) {
@@ -105,7 +107,13 @@ final class ProgramRun {
     private void run(Simple step) {
         switch (step) {
             case SETTLE -> settle();
-            case SEEK -> running.forEach(this::seek);
+            case SEEK -> {
+                // As in Apache RocketMQ, a reset that no pull has followed yet would override the seek.
+                if (isResetPending) {
+                    settle();
+                }
+                running.forEach(this::seek);
+            }
             case PURGE -> purge(traffic.end());
             case EXPIRE -> purge(traffic.lastSend());
             case SKIP -> skip();
@@ -158,6 +166,7 @@ final class ProgramRun {
             case LATEST -> traffic.end();
         };
         history.add("the group is reset to " + mark.number(), model -> model.reset(mark.number()));
+        isResetPending = true;
         isMoving = true;
         observer.expectDelay();
         if (tool == Tool.MQADMIN || cluster.isApache()) {
@@ -237,6 +246,7 @@ final class ProgramRun {
             traffic.sendToAll(1);
         }
         isMoving = false;
+        isResetPending = false;
         observer.awaitDeliveries(running);
         observer.noteCommits(running);
     }
