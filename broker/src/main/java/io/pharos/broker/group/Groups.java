@@ -2,6 +2,8 @@ package io.pharos.broker.group;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.feature.internal.ExtensionPoint;
+import io.pharos.broker.group.internal.GroupCheck;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.state.internal.TableLog;
@@ -49,6 +51,7 @@ public final class Groups {
             "CID_RMQ_SYS_TRANS");
 
     private final TableQuota quota;
+    private final ExtensionPoint<GroupCheck> checks = new ExtensionPoint<>(GroupCheck.class);
     private volatile boolean autoCreate;
     private final Object writeLock = new Object();
     private final GroupState state;
@@ -111,6 +114,11 @@ public final class Groups {
     /** The table as replicated state. Not part of the public API. */
     public StateComponent component() {
         return state;
+    }
+
+    /** The point at which features add checks. Not part of the public API. */
+    public ExtensionPoint<?> extensionPoint() {
+        return checks;
     }
 
     /** Replaces the table with that of an Apache RocketMQ master. */
@@ -260,6 +268,7 @@ public final class Groups {
                 log.requireSettled();
             } else {
                 approval.accept(changes);
+                checks.all().forEach(check -> changes.forEach(change -> check.check(change.before, change.after)));
                 store(
                         wanted.size() == 1 ? "group [" + wanted.get(0).name() + "]" : wanted.size() + " groups",
                         new GroupState.Delta(changed, Map.of(), List.of()));

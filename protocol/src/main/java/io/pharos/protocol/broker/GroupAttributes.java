@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
@@ -39,7 +40,16 @@ final class GroupAttributes {
         allowed.put(LiteGroup.WILDCARD, Set.of(wildcard.length() <= LiteTopics.MAX_NAME_CHARS ? wildcard : "true"));
         allowNumber(allowed, request, LiteGroup.QUOTA, -1, Integer.MAX_VALUE);
         allowNumber(allowed, request, LiteGroup.MAX_EVENTS, -1, Integer.MAX_VALUE);
-        return AttributeChanges.apply("group [" + request.name() + "]", before, request.attributes(), allowed);
+        allowNumber(allowed, request, PopMode.MAX_INFLIGHT, 1, PopMode.MAX_INFLIGHT_LIMIT);
+        allowed.put(PopMode.KEY_PROPERTY, Set.of(requested(request, PopMode.KEY_PROPERTY, "any")));
+        allowed.put(PopMode.BROADCAST, Set.of("true", "false"));
+        String subject = "group [" + request.name() + "]";
+        Map<String, String> after = AttributeChanges.apply(subject, before, request.attributes(), allowed);
+        String conflict = PopMode.problemOf(after, request.consumeMessageOrderly());
+        if (conflict != null) {
+            throw new RequestFailed(ResponseCode.INVALID_PARAMETER, subject + ": " + conflict);
+        }
+        return after;
     }
 
     private static void allowNumber(

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * Idle     a poll arrives, or a wake-up while polls wait   Running
  * Idle     a sweep finds no unfinished poll                Retired; the next poll gets a new poller
  * Running  a wake-up                                       Running; it tries the waiting polls before it ends
- * Running  a poll needs another lane, or 16 were served    Running, on that lane's thread
+ * Running  a poll needs another thread, or 16 were served  Running, on that thread
  * Running  the queues must be aligned with the offsets     Running, without a thread until that is stored
  * Running  no poll is fresh or woken                       Idle
- * Running  a lane refuses the work                         Idle; all its polls fail
+ * Running  a thread refuses the work                       Idle; all its polls fail
  * any      release                                         the same; polls end instead of waiting
  * </pre>
  */
@@ -134,7 +134,7 @@ final class Poller implements LongPoll {
             hasOrderedPolls = true;
         }
         if (enqueue(poll)) {
-            run(Lane.EVENT_LOOP);
+            run(ThreadKind.EVENT_LOOP);
         }
         return true;
     }
@@ -157,7 +157,7 @@ final class Poller implements LongPoll {
             }
             running = true;
         }
-        runOn(Lane.EVENT_LOOP);
+        runOn(ThreadKind.EVENT_LOOP);
     }
 
     /** An acknowledgement may have unblocked a queue. */
@@ -214,9 +214,9 @@ final class Poller implements LongPoll {
                 .count();
     }
 
-    private void runOn(Lane lane) {
+    private void runOn(ThreadKind thread) {
         try {
-            context.executor(lane).execute(() -> run(lane));
+            context.executor(thread).execute(() -> run(thread));
         } catch (RejectedExecutionException full) {
             List<Poll> refused = new ArrayList<>();
             synchronized (this) {
@@ -230,14 +230,14 @@ final class Poller implements LongPoll {
         }
     }
 
-    private void run(Lane lane) {
+    private void run(ThreadKind thread) {
         for (int served = 0; served < POLLS_PER_TURN; served++) {
             Poll poll = next();
             if (poll == null) {
                 return;
             }
             try {
-                if (!serve(poll, lane)) {
+                if (!serve(poll, thread)) {
                     return;
                 }
             } catch (IOException failure) {
@@ -246,7 +246,7 @@ final class Poller implements LongPoll {
                 poll.result().completeExceptionally(failure);
             }
         }
-        runOn(Lane.EVENT_LOOP);
+        runOn(ThreadKind.EVENT_LOOP);
     }
 
     private synchronized @Nullable Poll next() {
@@ -261,7 +261,7 @@ final class Poller implements LongPoll {
     }
 
     /** Returns false if another thread continues to run the poller. */
-    private boolean serve(Poll poll, Lane lane) throws IOException {
+    private boolean serve(Poll poll, ThreadKind thread) throws IOException {
         if (!poll.isWanted()) {
             poll.result().complete(Popped.NOTHING);
             return true;
@@ -271,9 +271,9 @@ final class Poller implements LongPoll {
         context.rules().popping(key.group(), key.topic(), poll.consumer().host());
         long nowNanos = context.setup().clock().monotonicNanos();
         if (poll.notifyOnly() || mustAlign || nowNanos - alignedNanos > ALIGN_PERIOD_NANOS) {
-            if (!lane.allows(Lane.DISK)
+            if (!thread.allows(ThreadKind.DISK)
                     && all.stream().anyMatch(queue -> context.source().isUnopened(queue.topic(), queue.queueId()))) {
-                return passOn(poll, Lane.DISK);
+                return passOn(poll, ThreadKind.DISK);
             }
             if (poll.notifyOnly()) {
                 return notifyOrHold(poll, all);
@@ -285,7 +285,7 @@ final class Poller implements LongPoll {
             }
         }
         return pop(
-                poll, lane, PopService.select(all, key.topic(), poll.request().queueId()));
+                poll, thread, PopService.select(all, key.topic(), poll.request().queueId()));
     }
 
     /** Returns false if the poller pauses until the queues are aligned. */
@@ -303,11 +303,11 @@ final class Poller implements LongPoll {
         }
         CompletableFuture<Void> unused = aligned.whenComplete((done, failure) -> {
             if (failure == null) {
-                passOn(poll, Lane.EVENT_LOOP);
+                passOn(poll, ThreadKind.EVENT_LOOP);
             } else {
                 mustAlign = true;
                 poll.result().completeExceptionally(failure);
-                runOn(Lane.EVENT_LOOP);
+                runOn(ThreadKind.EVENT_LOOP);
             }
         });
         return false;
@@ -321,9 +321,9 @@ final class Poller implements LongPoll {
         return pacer;
     }
 
-    private boolean pop(Poll poll, Lane lane, List<GroupQueue> queues) throws IOException {
+    private boolean pop(Poll poll, ThreadKind thread, List<GroupQueue> queues) throws IOException {
         boolean mayLeaseNew = context.hasRoomForLeases(key, 1);
-        PopPlan plan = new PopPlan(context, poll, context.maxMessages(key, poll), lane, this::wake, pacer());
+        PopPlan plan = new PopPlan(context, poll, context.maxMessages(key, poll), thread, this::wake, pacer());
         int rotationBefore = rotation;
         boolean hasNewQueues = fill(plan, poll, queues, mayLeaseNew);
         if (plan.isEmpty() && pacer != null) {
@@ -343,8 +343,8 @@ final class Poller implements LongPoll {
             poll.result().completeExceptionally(plan.logFailure());
             return true;
         }
-        Lane needed = hasNewQueues ? Lane.DISK : plan.needed();
-        if (needed != null && !(lane.allows(needed) && isLate(poll))) {
+        ThreadKind needed = hasNewQueues ? ThreadKind.DISK : plan.needed();
+        if (needed != null && !(thread.allows(needed) && isLate(poll))) {
             return passOn(poll, needed);
         }
         if (!mayLeaseNew) {
@@ -405,7 +405,7 @@ final class Poller implements LongPoll {
         } else if (!popped.deliveries().isEmpty()) {
             poll.result().complete(popped);
         } else if (enqueue(poll)) {
-            runOn(Lane.EVENT_LOOP);
+            runOn(ThreadKind.EVENT_LOOP);
         }
     }
 
@@ -459,11 +459,11 @@ final class Poller implements LongPoll {
         poll.result().complete(Popped.NOTHING);
     }
 
-    private boolean passOn(Poll poll, Lane lane) {
+    private boolean passOn(Poll poll, ThreadKind thread) {
         synchronized (this) {
             woken.addFirst(poll);
         }
-        runOn(lane);
+        runOn(thread);
         return false;
     }
 }

@@ -28,8 +28,8 @@ record PopContext(
         return polls.source();
     }
 
-    Executor executor(Lane lane) {
-        return switch (lane) {
+    Executor executor(ThreadKind thread) {
+        return switch (thread) {
             case EVENT_LOOP -> setup.loop();
             case DISK -> setup.disk();
             case FILTER -> setup.filters().executor();

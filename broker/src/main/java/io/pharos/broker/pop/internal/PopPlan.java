@@ -41,7 +41,7 @@ final class PopPlan {
 
     private final PopContext context;
     private final Poll poll;
-    private final Lane lane;
+    private final ThreadKind thread;
     private final Runnable wakeUp;
     private final @Nullable ReadPacer pacer;
     private final long nowMillis;
@@ -52,7 +52,7 @@ final class PopPlan {
     private int messages;
     private int bytes;
     private long remaining;
-    private @Nullable Lane needed;
+    private @Nullable ThreadKind needed;
     private boolean throttled;
     private volatile @Nullable Throwable logFailure;
 
@@ -70,12 +70,18 @@ final class PopPlan {
     }
 
     /** {@code wakeUp} is called when a queue may offer messages again. {@code pacer} is null without a group quota. */
-    PopPlan(PopContext context, Poll poll, int maxMessages, Lane lane, Runnable wakeUp, @Nullable ReadPacer pacer) {
+    PopPlan(
+            PopContext context,
+            Poll poll,
+            int maxMessages,
+            ThreadKind thread,
+            Runnable wakeUp,
+            @Nullable ReadPacer pacer) {
         this.maxMessages = maxMessages;
         this.pacer = pacer;
         this.context = context;
         this.poll = poll;
-        this.lane = lane;
+        this.thread = thread;
         this.wakeUp = wakeUp;
         nowMillis = context.setup().clock().wallMillis();
         popTime = nowMillis;
@@ -96,7 +102,7 @@ final class PopPlan {
 
     /** Where a further attempt may find more; null if the queues have nothing more. */
     @Nullable
-    Lane needed() {
+    ThreadKind needed() {
         return needed;
     }
 
@@ -179,7 +185,7 @@ final class PopPlan {
                 bytes += record.size();
             } else if (again.isEmpty() || !poll.request().ordered()) {
                 deadLetter(key, queue, offer, lease, record.physicalOffset());
-                needed = needed == null ? lane : needed;
+                needed = needed == null ? thread : needed;
                 if (poll.request().ordered()) {
                     break;
                 }
@@ -203,8 +209,8 @@ final class PopPlan {
         if (offer.next() >= max) {
             return;
         }
-        if (poll.filter().sql() != null && !lane.allows(Lane.FILTER)) {
-            needed = Lane.FILTER;
+        if (poll.filter().sql() != null && !thread.allows(ThreadKind.FILTER)) {
+            needed = ThreadKind.FILTER;
             return;
         }
         TagFilter filter = poll.filter().forRead(key.topic(), context.setup().filters());
@@ -218,7 +224,7 @@ final class PopPlan {
                     new PopChange.Deliver(key, offer.next(), found.next(), List.of(), PopChange.Terms.NONE);
             submit(queue, offer, skip, false);
             if (found.next() < found.max() && needed == null) {
-                needed = lane;
+                needed = thread;
             }
             return;
         }
@@ -297,13 +303,13 @@ final class PopPlan {
     }
 
     private @Nullable ReadResult read(QueueRead read) throws IOException {
-        ReadResult found = lane.allows(Lane.DISK)
+        ReadResult found = thread.allows(ThreadKind.DISK)
                 ? context.source().readBlocking(read)
                 : context.source().readNow(read);
         if (found != null) {
             reads.add(found);
-        } else if (needed != Lane.FILTER) {
-            needed = Lane.DISK;
+        } else if (needed != ThreadKind.FILTER) {
+            needed = ThreadKind.DISK;
         }
         return found;
     }

@@ -38,6 +38,7 @@ public final class GroupsFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(groups.component());
+        broker.extensionPoint(groups.extensionPoint());
         broker.extend(KnownGroups.class, groups::contains);
         broker.onConfigure(next -> groups.autoCreate(config.live().autoCreateSubscriptionGroup()));
         broker.metrics(metrics -> metrics.gauge(

@@ -1,7 +1,7 @@
 package io.pharos.broker.pop.internal;
 
 /** The kind of thread that serves a poll. Each may do all that those before it may do. */
-enum Lane {
+enum ThreadKind {
     /** Must not block. */
     EVENT_LOOP,
     /** May wait for the disk. */
@@ -9,7 +9,7 @@ enum Lane {
     /** May evaluate SQL92 filters. */
     FILTER;
 
-    boolean allows(Lane needed) {
+    boolean allows(ThreadKind needed) {
         return compareTo(needed) >= 0;
     }
 }

@@ -1,0 +1,11 @@
+package io.pharos.broker.group.internal;
+
+import io.pharos.protocol.broker.GroupConfig;
+import org.jspecify.annotations.Nullable;
+
+/** A feature's check of a group that an operator creates or changes, before it is stored. It may block. */
+@FunctionalInterface
+public interface GroupCheck {
+    /** Throws to refuse the whole request. {@code before} is null if the group is new. */
+    void check(@Nullable GroupConfig before, GroupConfig after);
+}
