@@ -28,7 +28,6 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.message.InnerBatch;
-import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.message.MessageRecord;
@@ -71,7 +70,7 @@ public final class PopConsumer implements AutoCloseable {
     private final ConsumerSettings settings;
     private final Rpc rpc;
     private final @Nullable String liteClientId;
-    private final String clientId;
+    private final PopRequests requests;
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
     private final AtomicInteger rotation = new AtomicInteger();
@@ -106,7 +105,9 @@ public final class PopConsumer implements AutoCloseable {
     /** {@code liteClientId} is null unless it works for a {@link LiteConsumer}. */
     PopConsumer(ClientContext context, ConsumerSettings settings, Observer observer, @Nullable String liteClientId) {
         this.liteClientId = liteClientId;
-        clientId = liteClientId == null ? context.newClientId() : liteClientId;
+        String clientId = liteClientId == null ? context.newClientId() : liteClientId;
+        requests = new PopRequests(
+                settings, context.clock(), clientId, context.clock().monotonicNanos());
         this.observer = observer;
         this.context = context;
         this.settings = settings;
@@ -211,7 +212,8 @@ public final class PopConsumer implements AutoCloseable {
             FetchProblems.throwIfLasting(popFailures.get(source));
             String address = routes.getOrDefault(source.topic(), Route.MISSING).master(source.brokerName());
             if (address != null) {
-                Request probe = new PopNotification(settings.group(), source.topic(), -1, 0, 0, false, null);
+                Request probe =
+                        requests.named(new PopNotification(settings.group(), source.topic(), -1, 0, 0, false, null));
                 probes.add(rpc.callChecked(address, probe, context.requestTimeout())
                         .exceptionally(failure -> {
                             FetchProblems.throwIfLasting(Futures.typed(failure));
@@ -400,10 +402,12 @@ public final class PopConsumer implements AutoCloseable {
                 Objects.requireNonNull(settings.subscriptions().get(source.topic()));
         String address = masterOf(source.topic(), source.brokerName());
         Request request = liteClientId != null
-                ? litePop(liteClientId, source, maxMessages, invisibleMillis)
+                ? requests.litePop(liteClientId, source, maxMessages, invisibleMillis)
                 : new BulkPop(
-                        ordinaryPop(subscription, queueId, maxMessages, invisibleMillis), maxMessages, sparesLast);
-        Command response = Futures.join(rpc.call(address, new NamedPop(request, clientId), context.requestTimeout()));
+                        requests.ordinaryPop(subscription, queueId, maxMessages, invisibleMillis),
+                        maxMessages,
+                        sparesLast);
+        Command response = Futures.join(rpc.call(address, requests.named(request), context.requestTimeout()));
         if (response.code() == PopCodes.POLLING_TIMEOUT) {
             return List.of();
         }
@@ -456,36 +460,6 @@ public final class PopConsumer implements AutoCloseable {
         }
     }
 
-    private PopMessage ordinaryPop(Subscription subscription, int queueId, int maxMessages, long invisibleMillis) {
-        return new PopMessage(
-                settings.group(),
-                subscription.topic(),
-                queueId,
-                Math.min(maxMessages, PopMessage.MAX_MESSAGES),
-                invisibleMillis,
-                0,
-                0,
-                settings.start() == StartPosition.EARLIEST,
-                subscription.expressionType(),
-                subscription.expression(),
-                settings.mode() == ConsumerSettings.Mode.ORDERED,
-                null);
-    }
-
-    private PopLiteMessage litePop(String clientId, MessageQueue source, int maxMessages, long invisibleMillis) {
-        return new PopLiteMessage(
-                clientId,
-                settings.group(),
-                source.topic(),
-                maxMessages,
-                maxMessages,
-                invisibleMillis,
-                0,
-                context.clock().wallMillis(),
-                null,
-                false);
-    }
-
     /** Sends a request to the master of each broker. */
     List<CompletableFuture<Command>> callAll(Request request) {
         List<String> masters = new ArrayList<>();
@@ -530,15 +504,16 @@ public final class PopConsumer implements AutoCloseable {
                 same -> rpc.callChecked(
                                 address,
                                 liteClientId != null
-                                        ? litePop(liteClientId, source, 1, 0).waiting(MAX_POLL_MILLIS, true)
-                                        : new PopNotification(
+                                        ? requests.litePop(liteClientId, source, 1, 0)
+                                                .waiting(MAX_POLL_MILLIS, true)
+                                        : requests.named(new PopNotification(
                                                 settings.group(),
                                                 source.topic(),
                                                 -1,
                                                 MAX_POLL_MILLIS,
                                                 context.clock().wallMillis(),
                                                 settings.mode() == ConsumerSettings.Mode.ORDERED,
-                                                null),
+                                                null)),
                                 context.requestTimeout().plusMillis(MAX_POLL_MILLIS))
                         .handle((response, failure) -> failure == null
                                 && (liteClientId != null

@@ -68,7 +68,7 @@ final class ClientSession implements VerifiedConnection {
     private final Brokers brokers;
     private final long id;
     private final Renewals renewals;
-    private final ConsumedTopics topics = new ConsumedTopics();
+    private final ConsumedTopics topics;
     private final Map<String, CompletableFuture<TelemetryCommand>> pending = new ConcurrentHashMap<>();
     private final SortedSet<String> producerGroups = new TreeSet<>();
     private final Set<String> halfMessageTopics = new HashSet<>();
@@ -99,6 +99,7 @@ final class ClientSession implements VerifiedConnection {
         id = core.portGuard().newConnectionId();
         caller = first.detached();
         sdk = first.sdk();
+        topics = new ConsumedTopics(core.clock());
         heardNanos = core.clock().monotonicNanos();
         renewals = new Renewals(allRenewals, core.clock(), this::extend);
     }
@@ -159,6 +160,29 @@ final class ClientSession implements VerifiedConnection {
             settings.getPublishing().getTopicsList().forEach(topic -> addProducerGroup(topic.getName()));
         }
         return heartbeat();
+    }
+
+    /** Follows {@link #apply}. A client must not start before this completes, or it could miss messages of a broadcast. */
+    CompletableFuture<?> joinBroadcast() {
+        Membership group = group();
+        return group == null
+                ? CompletableFuture.completedFuture(null)
+                : new BroadcastJoins(core, brokers)
+                        .subscribe(
+                                caller,
+                                group.group(),
+                                topics.trackAges(group.subscriptions().keySet()));
+    }
+
+    void refreshBroadcast() {
+        Membership group = group();
+        if (group != null) {
+            new BroadcastJoins(core, brokers).refresh(caller, group.group(), topics);
+        }
+    }
+
+    private synchronized @Nullable Membership group() {
+        return memberships.isEmpty() ? null : memberships.get(memberships.firstKey());
     }
 
     void detach(Outlet outlet) {

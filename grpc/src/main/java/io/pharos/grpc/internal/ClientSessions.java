@@ -40,6 +40,7 @@ final class ClientSessions {
     private final Map<String, ClientSession> sessions = new ConcurrentHashMap<>();
     private final AtomicInteger renewals = new AtomicInteger();
     private final Scheduler.Cancellation scanning;
+    private long scans;
     private final CheckRelay relay;
     private final Scheduler.Cancellation relaying;
     private final Map<ClientSession, Integer> settingsBytes = new HashMap<>();
@@ -192,6 +193,7 @@ final class ClientSessions {
 
     private void scan() {
         long now = core.clock().monotonicNanos();
+        long scan = scans++;
         sessions.forEach((id, session) -> {
             if (!session.isOpen()) {
                 end(id, session);
@@ -200,6 +202,9 @@ final class ClientSessions {
                 end(id, session);
             } else {
                 session.renewals().renewDue();
+                if ((scan + session.id()) % BroadcastJoins.REFRESH_PERIOD.dividedBy(SCAN_PERIOD) == 0) {
+                    session.refreshBroadcast();
+                }
             }
         });
     }

@@ -14,6 +14,7 @@ import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.pop.PopMode;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -45,7 +46,7 @@ final class ClientSettings {
                 sent.getSubscription().getSubscriptionsList().forEach(entry -> Resources.topic(entry.getTopic()));
                 GroupConfig group = Objects.requireNonNullElseGet(core.group(name), () -> GroupConfig.of(name));
                 settings.getSubscriptionBuilder()
-                        .setFifo(group.consumeMessageOrderly())
+                        .setFifo(PopMode.ordersQueues(group))
                         .setReceiveBatchSize(PopMessage.MAX_MESSAGES)
                         .setLongPollingTimeout(Resources.duration(LONG_POLL_MILLIS));
                 completeLite(settings, group);

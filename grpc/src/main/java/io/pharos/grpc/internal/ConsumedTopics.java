@@ -1,12 +1,17 @@
 package io.pharos.grpc.internal;
 
+import io.pharos.base.Clock;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.internal.pop.NamedPop;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** The topics of one consumer, from its settings and its receives. The SDKs report a new one only after minutes. Thread-safe. */
 final class ConsumedTopics {
@@ -14,6 +19,12 @@ final class ConsumedTopics {
     private static final int MAX_EXPRESSION_CHARS = 256;
 
     private final Map<String, Topic> topics = new LinkedHashMap<>();
+    private final Map<String, Long> subscribedNanos = new HashMap<>();
+    private final Clock clock;
+
+    ConsumedTopics(Clock clock) {
+        this.clock = clock;
+    }
 
     /**
      * A subscription.
@@ -30,6 +41,30 @@ final class ConsumedTopics {
                 subscription.isByTags() ? Subscription.TAG : Subscription.SQL92,
                 subscription.expression(),
                 OptionalLong.empty()));
+    }
+
+    /** Notes since when the client has each of its topics. Returns those that are new. */
+    synchronized List<String> trackAges(Set<String> names) {
+        subscribedNanos.keySet().retainAll(names);
+        List<String> added = names.stream()
+                .filter(name -> !subscribedNanos.containsKey(name))
+                .toList();
+        added.forEach(name -> subscribedNanos.put(name, clock.monotonicNanos()));
+        return added;
+    }
+
+    /** For how long the client has had a topic, as far as this broker knows. */
+    synchronized long ageMillis(String name) {
+        long now = clock.monotonicNanos();
+        if (subscribedNanos.size() < MAX_TOPICS) {
+            subscribedNanos.putIfAbsent(name, now);
+        }
+        return Math.max(
+                NamedPop.JUST_SUBSCRIBED, TimeUnit.NANOSECONDS.toMillis(now - subscribedNanos.getOrDefault(name, now)));
+    }
+
+    synchronized List<String> namesWithAge() {
+        return List.copyOf(subscribedNanos.keySet());
     }
 
     synchronized void received(PopMessage pop, long nowNanos) {

@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.pop.NamedPop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,9 @@ final class Handles {
             @Nullable String liteTopic) {
         private static final int NUMBERS = 5;
 
+        /** The first number has the retry flag in its low bits, and the instance of a broadcast above them. */
+        private static final int FLAG_BITS = 2;
+
         Receipt(String group, String topic, PopReceipt receipt, long physicalOffset) {
             this(group, topic, receipt, physicalOffset, null);
         }
@@ -39,7 +43,7 @@ final class Handles {
                     + seal(
                             prefix + group + " " + topic,
                             receipt.brokerName(),
-                            receipt.retryFlag(),
+                            ((long) NamedPop.instanceOf(receipt.reviveQueueId()) << FLAG_BITS) | receipt.retryFlag(),
                             receipt.queueId(),
                             receipt.offset(),
                             receipt.popTime(),
@@ -62,8 +66,8 @@ final class Handles {
                     offset,
                     fields.number(3),
                     0,
-                    0,
-                    (int) fields.number(0),
+                    (int) (fields.number(0) >>> FLAG_BITS),
+                    (int) fields.number(0) & ((1 << FLAG_BITS) - 1),
                     fields.brokerName,
                     (int) fields.number(1),
                     offset);

@@ -14,6 +14,7 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ final class Receiving {
                     "the attempt id has more than " + PopMessage.MAX_ATTEMPT_ID_CHARS + " characters");
         }
         GroupConfig config = core.group(group);
-        boolean ordered = config != null && config.consumeMessageOrderly();
+        boolean ordered = PopMode.ordersQueues(config);
         boolean isLite = LiteGroup.of(config) != null;
         // An ordered push consumer retries a failed message by itself. The rest of its batch would stay with it
         // meanwhile,
@@ -148,7 +149,12 @@ final class Receiving {
                 ordered,
                 request.getAttemptId().isEmpty() ? null : request.getAttemptId());
         if (!isLite) {
-            return new TopicPops(brokers, caller, terms, null);
+            return new TopicPops(
+                    brokers,
+                    caller,
+                    terms,
+                    null,
+                    PopMode.of(config).broadcast() ? sessions.of(caller).topics() : null);
         }
         // Unless its group is ordered, a push consumer works on all messages of a response at once.
         boolean keepsOrder =

@@ -20,6 +20,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import java.util.Comparator;
@@ -63,7 +64,7 @@ final class Routes {
     /** Every consumer pops from every broker. One of a FIFO group keeps a call open for each queue. */
     CompletableFuture<QueryAssignmentResponse> queryAssignment(QueryAssignmentRequest request) {
         GroupConfig group = core.group(Resources.group(request.getGroup()));
-        boolean fifo = group != null && group.consumeMessageOrderly() && LiteGroup.of(group) == null;
+        boolean fifo = PopMode.ordersQueues(group) && LiteGroup.of(group) == null;
         return queues(request.getTopic(), request.getEndpoints()).thenApply(queues -> {
             List<Assignment> assignments = queues.stream()
                     .filter(queue ->

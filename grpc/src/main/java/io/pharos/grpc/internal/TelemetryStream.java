@@ -76,7 +76,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
             if (command.hasSettings()) {
                 Settings settings = command.getSettings();
                 CompletableFuture<?> unused = brokers.admit(call.caller(), callOf(settings))
-                        .thenRun(() -> onSettings(settings))
+                        .thenCompose(admitted -> onSettings(settings))
                         .whenComplete((done, failure) -> {
                             if (failure == null) {
                                 requestNext();
@@ -116,13 +116,17 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
         call.requestMessage();
     }
 
-    private void onSettings(Settings sent) {
+    private CompletableFuture<Void> onSettings(Settings sent) {
         Settings completed = ClientSettings.complete(sent, core);
         ClientSession joined = join();
         new Entrance(core, brokers).sentSettings(call.caller(), sent);
         sessions.reserveSettings(joined, sent);
         // Heartbeat calls report a registration that fails.
         CompletableFuture<?> unused = joined.apply(sent);
+        return joined.joinBroadcast().thenRun(() -> respond(sent, completed));
+    }
+
+    private void respond(Settings sent, Settings completed) {
         if (!send(command(completed))) {
             throw new ApiException(Code.TOO_MANY_REQUESTS, "the client does not read its telemetry stream");
         }

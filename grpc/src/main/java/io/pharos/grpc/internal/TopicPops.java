@@ -25,12 +25,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param terms has no poll time
  * @param lite replaces {@code terms} for a lite group; null for another
+ * @param broadcast the client's topics if its group broadcasts; null for another
  */
 record TopicPops(
         Brokers brokers,
         Caller caller,
         PopMessage terms,
-        @Nullable PopLiteMessage lite) implements TopicWatch.Notifier {
+        @Nullable PopLiteMessage lite,
+        @Nullable ConsumedTopics broadcast)
+        implements TopicWatch.Notifier {
 
     /** Messages can be given back only if their response is read, also after their receive has gone on without it. */
     private static final long LATE_RESPONSE_MILLIS = 30_000;
@@ -56,14 +59,14 @@ record TopicPops(
                 terms.bornMillis(),
                 terms.attemptId(),
                 false);
-        return new TopicPops(brokers, caller, terms, lite);
+        return new TopicPops(brokers, caller, terms, lite, null);
     }
 
     /** The same client's requests for another of its topics. */
     TopicPops withSubscription(String topic, String expressionType, String expression) {
         PopMessage other = new PopMessage(
                 terms.group(), topic, -1, 1, 0, 0, 0, false, expressionType, expression, terms.ordered(), null);
-        return new TopicPops(brokers, caller, other, null);
+        return new TopicPops(brokers, caller, other, null, broadcast);
     }
 
     TopicWatches.Key key() {
@@ -74,7 +77,7 @@ record TopicPops(
                 terms.topic(),
                 signer == null ? null : signer.accessKey(),
                 terms.ordered(),
-                lite != null
+                lite != null || broadcast != null
                         ? caller.clientId()
                         : Hashing.murmur3_128().hashUnencodedChars(filter).toString());
     }
@@ -85,18 +88,21 @@ record TopicPops(
             return call(caller, brokerName, lite, LATE_RESPONSE_MILLIS)
                     .thenApply(reply -> new Found(reply, record -> liteReceipt(reply, record, brokerName), 0));
         }
-        return call(caller, brokerName, new NamedPop(terms, caller.clientId()), LATE_RESPONSE_MILLIS)
-                .thenApply(reply -> {
-                    PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
-                    return new Found(
-                            reply,
-                            record -> new Handles.Receipt(
-                                    terms.group(),
-                                    terms.topic(),
-                                    answer.receipt(record, brokerName),
-                                    record.physicalOffset()),
-                            answer.remaining());
-                });
+        return call(caller, brokerName, named(terms), LATE_RESPONSE_MILLIS).thenApply(reply -> {
+            PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
+            return new Found(
+                    reply,
+                    record -> new Handles.Receipt(
+                            terms.group(), terms.topic(), answer.receipt(record, brokerName), record.physicalOffset()),
+                    answer.remaining());
+        });
+    }
+
+    private Request named(Request request) {
+        return new NamedPop(
+                request,
+                caller.clientId(),
+                broadcast == null ? NamedPop.JUST_SUBSCRIBED : broadcast.ageMillis(terms.topic()));
     }
 
     private Handles.Receipt liteReceipt(Reply reply, MessageRecord record, String brokerName) {
@@ -110,7 +116,7 @@ record TopicPops(
         Caller waiting = caller.detached();
         Request request = lite != null
                 ? lite.waiting(waitMillis, true)
-                : new PopNotification(terms.group(), terms.topic(), -1, waitMillis, 0, terms.ordered(), null);
+                : named(new PopNotification(terms.group(), terms.topic(), -1, waitMillis, 0, terms.ordered(), null));
         CompletableFuture<Boolean> hasMessages = call(waiting, brokerName, request, waitMillis)
                 .thenApply(reply -> lite != null || hasMessages(reply))
                 .exceptionallyCompose(failure -> isEmpty(failure)

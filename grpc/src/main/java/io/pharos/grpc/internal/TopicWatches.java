@@ -28,7 +28,7 @@ final class TopicWatches {
      * Receives with equal keys get the same responses from the brokers, so that any of them can stand in for the others.
      *
      * @param user the access key; null for none
-     * @param variant what else distinguishes their pops: a hash of the filter, or the client id of a lite consumer
+     * @param variant what else distinguishes their pops: a hash of the filter, or the client id of a lite or broadcast consumer
      */
     record Key(String group, String topic, @Nullable String user, boolean ordered, String variant) {}
 

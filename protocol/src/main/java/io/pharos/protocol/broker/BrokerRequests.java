@@ -48,6 +48,7 @@ import io.pharos.protocol.internal.mirror.GetRegion;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.internal.mirror.RemoveStandby;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
+import io.pharos.protocol.internal.pop.GetBlockedKeys;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.ListPopRetries;
 import io.pharos.protocol.internal.quota.DeleteQuota;
@@ -175,6 +176,7 @@ public final class BrokerRequests {
             GrpcCall.PRODUCER,
             GrpcCall.CONSUMER,
             GetPopConsumers.SPEC,
+            GetBlockedKeys.SPEC,
             ListPopRetries.SPEC,
             ListGrpcClients.SPEC,
             ReconnectGrpcClients.SPEC,

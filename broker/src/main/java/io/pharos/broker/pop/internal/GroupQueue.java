@@ -3,17 +3,44 @@ package io.pharos.broker.pop.internal;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Encoder;
 
-/** A consumer group in a queue. */
-public record GroupQueue(String group, String topic, int queueId) {
+/**
+ * A consumer group in a queue.
+ *
+ * @param instance the number of one client of a group that broadcasts, or 0 for the whole group
+ */
+public record GroupQueue(String group, String topic, int queueId, int instance) {
+    static final int SHARED = 0;
+
+    /** No group has it in its name. */
+    private static final char INSTANCE_MARK = '\0';
+
+    public GroupQueue(String group, String topic, int queueId) {
+        this(group, topic, queueId, SHARED);
+    }
+
     static GroupQueue read(Decoder in) {
-        return new GroupQueue(in.text(), in.text(), (int) in.number());
+        return read(in.text(), in);
+    }
+
+    /** Reads what follows the first text. */
+    static GroupQueue read(String owner, Decoder in) {
+        int mark = owner.indexOf(INSTANCE_MARK);
+        return mark < 0
+                ? new GroupQueue(owner, in.text(), (int) in.number())
+                : new GroupQueue(owner.substring(0, mark), in.text(), (int) in.number(), (int) in.number());
     }
 
     Encoder write(Encoder out) {
-        return out.text(group).text(topic).number(queueId);
+        return instance == SHARED
+                ? out.text(group).text(topic).number(queueId)
+                : out.text(group + INSTANCE_MARK).text(topic).number(queueId).number(instance);
     }
 
     GroupTopic groupTopic() {
-        return new GroupTopic(group, topic);
+        return new GroupTopic(group, topic, instance);
+    }
+
+    GroupQueue withInstance(int number) {
+        return number == instance ? this : new GroupQueue(group, topic, queueId, number);
     }
 }

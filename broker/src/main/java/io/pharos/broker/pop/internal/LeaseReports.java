@@ -3,6 +3,7 @@ package io.pharos.broker.pop.internal;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.ListPopRetries;
+import io.pharos.protocol.internal.pop.PopMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the leases of all groups for tools. Thread-safe; it reads every lease, so not for an event loop. */
 public final class LeaseReports {
@@ -55,7 +58,13 @@ public final class LeaseReports {
         for (boolean ordered : new boolean[] {false, true}) {
             forEachQueue((key, queue) -> {
                 GroupConfig group = context.rules().settingsOf(key.group());
-                if (ordered == (queue.isPoppedInOrder() || (group != null && group.consumeMessageOrderly()))) {
+                PopMode mode = PopMode.of(group);
+                // Another broker would give the retry of one instance to all of them.
+                boolean staysHere = queue.isPoppedInOrder()
+                        || (group != null && group.consumeMessageOrderly())
+                        || mode.maxInflight() == 1
+                        || mode.broadcast();
+                if (ordered == staysHere) {
                     queue.retries(nowMillis, ListPopRetries.MAX_RETRIES - all.size())
                             .forEach(lease -> all.add(new ListPopRetries.Retry(
                                     key.group(),
@@ -70,6 +79,45 @@ public final class LeaseReports {
             });
         }
         return all;
+    }
+
+    /** How often an unacknowledged message was delivered again; in a broadcast, to the instance that had it most often. */
+    int retries(GroupQueue key, long offset) {
+        return context.state().ownersOf(key).stream()
+                .flatMap(owner -> Stream.ofNullable(context.state().find(owner)))
+                .flatMap(queue -> Stream.ofNullable(queue.lease(offset)))
+                .mapToInt(lease -> Math.max(0, lease.attempts() - 1))
+                .max()
+                .orElse(0);
+    }
+
+    /** In a broadcast, a message is finished once all instances have finished it. */
+    @Nullable
+    PopStatus statusOf(GroupQueue key, long offset) {
+        PopStatus status = null;
+        for (GroupQueue owner : context.state().ownersOf(key)) {
+            PopQueue queue = context.state().find(owner);
+            if (queue == null || context.offsets().isOutdated(owner, queue)) {
+                return null;
+            }
+            // The cursor first, so that a delivery in between is not mistaken for an acknowledgement.
+            boolean wasPassed = !queue.isUndelivered(offset) && (status == null || status.wasPassed());
+            Lease lease = queue.lease(offset);
+            if (lease != null) {
+                return new PopStatus(true, lease.visibleAt(), lease.attempts());
+            }
+            status = new PopStatus(wasPassed, -1, 0);
+        }
+        return status;
+    }
+
+    /** Whether later messages of its queue were delivered while a message has waited for its key. */
+    public boolean isPassedOver(GroupQueue key, long offset) {
+        PopQueue queue = context.state().find(key);
+        return queue != null
+                && !context.offsets().isOutdated(key, queue)
+                && offset < queue.position().cursor()
+                && queue.isUndelivered(offset);
     }
 
     private void forEachQueue(BiConsumer<GroupQueue, PopQueue> action) {

@@ -68,11 +68,58 @@ final class Leases {
     /** Adds a lease whose offset is higher than all others. */
     void add(Lease lease) {
         if (end == offsets.length) {
-            compact();
+            compact(0);
         }
         size++;
         holders[end] = NO_HOLDER;
         set(end++, lease);
+    }
+
+    /** Adds first deliveries at ascending offsets that never had a lease. */
+    void insert(List<Long> added, long popTime, long visibleAt) {
+        if (end + added.size() > offsets.length) {
+            compact(added.size());
+        }
+        int tail = end;
+        end += added.size();
+        size += added.size();
+        for (int i = added.size() - 1; i >= 0; i--) {
+            long offset = added.get(i);
+            int slot = tail;
+            if (tail > first && offsets[tail - 1] > offset) {
+                slot = -Arrays.binarySearch(offsets, first, tail, offset) - 1;
+                move(slot, slot + i + 1, tail - slot);
+            }
+            holders[slot + i] = NO_HOLDER;
+            set(slot + i, new Lease(offset, popTime, visibleAt, 1));
+            tail = slot;
+        }
+    }
+
+    private void move(int from, int to, int count) {
+        System.arraycopy(offsets, from, offsets, to, count);
+        System.arraycopy(popTimes, from, popTimes, to, count);
+        System.arraycopy(visibleAts, from, visibleAts, to, count);
+        System.arraycopy(attempts, from, attempts, to, count);
+        System.arraycopy(holders, from, holders, to, count);
+        Arrays.fill(blockExpiry, to / BLOCK, (to + count - 1) / BLOCK + 1, earliestExpiry);
+    }
+
+    /** The lowest leased offset from one on; {@link Long#MAX_VALUE} for none. */
+    long ceiling(long offset) {
+        int found = Arrays.binarySearch(offsets, first, end, offset);
+        for (int slot = found < 0 ? -found - 1 : found; slot < end; slot++) {
+            if (attempts[slot] != REMOVED) {
+                return offsets[slot];
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    /** 0 if it is unknown. */
+    int holderOf(long offset) {
+        int slot = slotOf(offset);
+        return slot < 0 ? NO_HOLDER : holders[slot];
     }
 
     /** Replaces the lease at the same offset. */
@@ -148,7 +195,7 @@ final class Leases {
             earliestExpiry = NEVER;
         }
         if (offsets.length > BLOCK && size < offsets.length / 4) {
-            compact();
+            compact(0);
         }
     }
 
@@ -239,8 +286,8 @@ final class Leases {
         earliestExpiry = Math.min(earliestExpiry, lease.visibleAt());
     }
 
-    /** Closes the gaps and leaves room for half as many leases again. */
-    private void compact() {
+    /** Closes the gaps and leaves room for half as many leases again, and for some more. */
+    private void compact(int more) {
         int kept = 0;
         for (int slot = first; slot < end; slot++) {
             if (attempts[slot] != REMOVED) {
@@ -253,7 +300,7 @@ final class Leases {
         }
         first = 0;
         end = kept;
-        int capacity = kept + kept / 2 + MIN_CAPACITY;
+        int capacity = kept + kept / 2 + more + MIN_CAPACITY;
         offsets = Arrays.copyOf(offsets, capacity);
         popTimes = Arrays.copyOf(popTimes, capacity);
         visibleAts = Arrays.copyOf(visibleAts, capacity);

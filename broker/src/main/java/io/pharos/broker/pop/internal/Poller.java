@@ -8,6 +8,7 @@ import io.pharos.broker.queue.internal.ReadPermit;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.route.Names;
 import io.pharos.store.QueueName;
 import java.io.IOException;
@@ -262,12 +263,11 @@ final class Poller implements LongPoll {
 
     /** Returns false if another thread continues to run the poller. */
     private boolean serve(Poll poll, ThreadKind thread) throws IOException {
-        if (!poll.isWanted()) {
+        if (!poll.isWanted() || !ownsCursors()) {
             poll.result().complete(Popped.NOTHING);
             return true;
         }
-        List<GroupQueue> all =
-                context.rules().queues(key.group(), key.topic(), poll.request().queueId());
+        List<GroupQueue> all = queuesOf(poll);
         context.rules().popping(key.group(), key.topic(), poll.consumer().host());
         long nowNanos = context.setup().clock().monotonicNanos();
         if (poll.notifyOnly() || mustAlign || nowNanos - alignedNanos > ALIGN_PERIOD_NANOS) {
@@ -284,8 +284,29 @@ final class Poller implements LongPoll {
                 return false;
             }
         }
-        return pop(
-                poll, thread, PopService.select(all, key.topic(), poll.request().queueId()));
+        return pop(poll, thread, all);
+    }
+
+    private List<GroupQueue> queuesOf(Poll poll) {
+        List<GroupQueue> all =
+                context.rules().queues(key.group(), key.topic(), poll.request().queueId());
+        return key.instance() == GroupQueue.SHARED
+                ? all
+                : all.stream().map(queue -> queue.withInstance(key.instance())).toList();
+    }
+
+    /** A client that receives a broadcast shares no queue with the others, whatever it was assigned. */
+    private List<GroupQueue> named(Poll poll, List<GroupQueue> all) {
+        return key.instance() == GroupQueue.SHARED
+                ? Peeks.select(all, key.topic(), poll.request().queueId())
+                : all;
+    }
+
+    /** False once the group has begun or ended a broadcast, or the instance has left. */
+    private boolean ownsCursors() {
+        return PopMode.of(context.rules().settingsOf(key.group())).broadcast()
+                ? context.state().instances().contains(key.instance())
+                : key.instance() == GroupQueue.SHARED;
     }
 
     /** Returns false if the poller pauses until the queues are aligned. */
@@ -325,7 +346,16 @@ final class Poller implements LongPoll {
         boolean mayLeaseNew = context.hasRoomForLeases(key, 1);
         PopPlan plan = new PopPlan(context, poll, context.maxMessages(key, poll), thread, this::wake, pacer());
         int rotationBefore = rotation;
-        boolean hasNewQueues = fill(plan, poll, queues, mayLeaseNew);
+        KeyRule rule = context.keys().ruleOf(key, queues, poll.request().ordered());
+        boolean hasNewQueues;
+        try {
+            hasNewQueues = rule == null
+                    ? fill(plan, poll, named(poll, queues), mayLeaseNew)
+                    : fillByKeys(plan, rule, queues, mayLeaseNew);
+        } catch (IOException | RuntimeException failure) {
+            plan.abandon();
+            throw failure;
+        }
         if (plan.isEmpty() && pacer != null) {
             // A group with a quota often reads from one queue only, so an attempt that reads nothing must not skip one.
             rotation = rotationBefore;
@@ -368,30 +398,36 @@ final class Poller implements LongPoll {
 
     /** Adds queues to a plan, by priority or in turn. Returns whether one of them has no pop state yet. */
     private boolean fill(PopPlan plan, Poll poll, List<GroupQueue> queues, boolean mayLeaseNew) throws IOException {
+        context.keys().discard(key);
         boolean hasNewQueues = false;
         List<GroupQueue> ranked =
                 poll.request().ordered() ? null : context.rules().byPriority(key.group(), key.topic(), queues);
         List<GroupQueue> order = ranked == null ? queues : ranked;
         int first = ranked == null ? rotation++ & Integer.MAX_VALUE : 0;
-        try {
-            for (int i = 0; i < order.size() && !plan.isFull(); i++) {
-                // A lower priority must not overtake messages that only this attempt could not reach.
-                if (ranked != null && (hasNewQueues || plan.hasLeftMessages())) {
-                    break;
-                }
-                GroupQueue queue = order.get((first % order.size() + i) % order.size());
-                PopQueue state = context.state().find(queue);
-                if (state == null) {
-                    hasNewQueues = true;
-                } else {
-                    plan.add(queue, state, mayLeaseNew);
-                }
+        for (int i = 0; i < order.size() && !plan.isFull(); i++) {
+            // A lower priority must not overtake messages that only this attempt could not reach.
+            if (ranked != null && (hasNewQueues || plan.hasLeftMessages())) {
+                break;
             }
-        } catch (IOException | RuntimeException failure) {
-            plan.abandon();
-            throw failure;
+            GroupQueue queue = order.get((first % order.size() + i) % order.size());
+            PopQueue state = context.state().find(queue);
+            if (state == null) {
+                hasNewQueues = true;
+            } else {
+                plan.add(queue, state, mayLeaseNew);
+            }
         }
         return hasNewQueues;
+    }
+
+    /** As {@link #fill}. A key may be in any queue, so the queue that the pop names does not matter. */
+    private boolean fillByKeys(PopPlan plan, KeyRule rule, List<GroupQueue> queues, boolean mayLeaseNew)
+            throws IOException {
+        KeyIndex index = context.keys().open(key, queues, rule, this::wake);
+        if (index != null) {
+            new KeySelection(context, plan, index).fill(mayLeaseNew, rotation++);
+        }
+        return index == null;
     }
 
     /** Whether a poll has skipped messages for so long that its consumer needs a response. */
@@ -410,11 +446,38 @@ final class Poller implements LongPoll {
     }
 
     private boolean notifyOrHold(Poll poll, List<GroupQueue> all) throws IOException {
+        KeyRule rule = context.keys().ruleOf(key, all, poll.request().ordered());
+        KeyIndex index = rule == null ? null : context.keys().open(key, all, rule, this::wake);
+        long available = index == null ? available(poll, all) : available(index);
+        if (available > 0) {
+            poll.result().complete(new Popped(0, List.of(), available, List.of()));
+        } else {
+            hold(poll);
+        }
+        return true;
+    }
+
+    private long available(KeyIndex index) throws IOException {
+        if (index.queues.stream().anyMatch(queue -> context.offsets().isOutdated(queue.name, queue.state))) {
+            mustAlign = true;
+            return 1;
+        }
+        if (KeySelection.mayFindMessages(context, index)) {
+            for (KeyQueue queue : index.queues) {
+                long oldest = queue.state.position().consumed();
+                if (oldest < context.source().maxOffset(queue.name.topic(), queue.name.queueId())) {
+                    return isWithinQuota(queue.name, oldest) ? 1 : 0;
+                }
+            }
+        }
+        return 0;
+    }
+
+    private long available(Poll poll, List<GroupQueue> all) throws IOException {
         long nowMillis = context.setup().clock().wallMillis();
         long available = 0;
-        for (GroupQueue queue :
-                PopService.select(all, key.topic(), poll.request().queueId())) {
-            PopQueue.Offer offer = PopService.preview(context, queue, nowMillis, poll);
+        for (GroupQueue queue : named(poll, all)) {
+            PopQueue.Offer offer = Peeks.preview(context, queue, nowMillis, poll);
             long max = context.source().maxOffset(queue.topic(), queue.queueId());
             long unread = offer.next() < 0 ? 0 : Math.max(0, max - offer.next());
             if (available > 0
@@ -425,12 +488,7 @@ final class Poller implements LongPoll {
                 available += offer.due().size() + unread;
             }
         }
-        if (available > 0) {
-            poll.result().complete(new Popped(0, List.of(), available, List.of()));
-        } else {
-            hold(poll);
-        }
-        return true;
+        return available;
     }
 
     /** Whether a pop could read a message now. If not, this poller is woken when it has its turn. */

@@ -3,6 +3,7 @@ package io.pharos.broker.pop.internal;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.UnknownStateException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,13 +18,18 @@ import java.util.List;
  * 4 ACK        QUEUE [offsets] popTime
  * 5 EXTEND     QUEUE offset popTime visibleAt suspend
  * 6 FORGET     "group" "topic"
+ * 7 TAKE       QUEUE minCursor [offsets] TERMS
+ * 8 SKIP       QUEUE minCursor [from to from to ...]
+ * 9 JOIN       "group" "topic" instance "clientId" count ("topic" queueId offset)...
+ * 10 LEAVE     "group" "topic" "clientId"
+ * 11 SEEK_ALL  QUEUE offset
  *
- * QUEUE        "group" "topic" queueId
+ * QUEUE        "group" "topic" queueId, or "group\0" "topic" queueId instance
  * TERMS        popTime (visibleAt - popTime) attemptHash
  * </pre>
  *
  * <p>Numbers and flags are zigzag varints. A "text" is its length and its UTF-8 bytes. A [list] is its size and the difference
- * of each element from the one before.
+ * of each element from the one before. The kinds from 7 on, and instances, need feature level 6.
  */
 sealed interface PopChange {
     int SEEK = 1;
@@ -32,6 +38,11 @@ sealed interface PopChange {
     int ACK = 4;
     int EXTEND = 5;
     int FORGET = 6;
+    int TAKE = 7;
+    int SKIP = 8;
+    int JOIN = 9;
+    int LEAVE = 10;
+    int SEEK_ALL = 11;
 
     void write(Encoder out);
 
@@ -45,6 +56,11 @@ sealed interface PopChange {
             case ACK -> new Ack(GroupQueue.read(in), in.numbers(), in.number());
             case EXTEND -> new Extend(GroupQueue.read(in), in.number(), in.number(), in.number(), in.number() != 0);
             case FORGET -> new Forget(in.text(), in.text());
+            case TAKE -> new Take(GroupQueue.read(in), in.number(), in.numbers(), Terms.read(in));
+            case SKIP -> new Skip(GroupQueue.read(in), in.number(), in.numbers());
+            case JOIN -> Join.read(in);
+            case LEAVE -> new Leave(new GroupTopic(in.text(), in.text()), in.text());
+            case SEEK_ALL -> new SeekAll(GroupQueue.read(in), in.number());
             default -> throw UnknownStateException.ofKind("pop", kind);
         };
     }
@@ -143,6 +159,77 @@ sealed interface PopChange {
         @Override
         public boolean applyTo(PopQueue state) {
             return state.apply(this);
+        }
+    }
+
+    /**
+     * Leases undelivered messages at ascending offsets. The undelivered ones before them are passed over, and stay owed.
+     *
+     * @param minCursor a lower cursor means that the group was moved back after the messages were chosen
+     */
+    record Take(GroupQueue queue, long minCursor, List<Long> offsets, Terms terms) implements OfQueue {
+        @Override
+        public void write(Encoder out) {
+            terms.write(queue.write(out.number(TAKE)).number(minCursor).numbers(offsets));
+        }
+
+        @Override
+        public boolean applyTo(PopQueue state) {
+            return state.apply(this);
+        }
+    }
+
+    /** As {@link Take}, but finishes the undelivered messages of some ranges, which are filtered out or gone. */
+    record Skip(GroupQueue queue, long minCursor, List<Long> ranges) implements OfQueue {
+        @Override
+        public void write(Encoder out) {
+            queue.write(out.number(SKIP)).number(minCursor).numbers(ranges);
+        }
+
+        @Override
+        public boolean applyTo(PopQueue state) {
+            return state.apply(this);
+        }
+    }
+
+    /** Gives a client of a group that broadcasts its own cursors, unless it has another instance. */
+    record Join(GroupTopic instance, String clientId, List<Seek> starts) implements PopChange {
+        @Override
+        public void write(Encoder out) {
+            out.number(JOIN).text(instance.group()).text(instance.topic()).number(instance.instance());
+            out.text(clientId).number(starts.size());
+            starts.forEach(start ->
+                    out.text(start.queue.topic()).number(start.queue.queueId()).number(start.offset));
+        }
+
+        static Join read(Decoder in) {
+            GroupTopic key = new GroupTopic(in.text(), in.text(), (int) in.number());
+            String clientId = in.text();
+            List<Seek> starts = new ArrayList<>();
+            for (int left = in.count(); left > 0; left--) {
+                starts.add(new Seek(
+                        new GroupQueue(key.group(), in.text(), (int) in.number(), key.instance()), in.number()));
+            }
+            return new Join(key, clientId, starts);
+        }
+    }
+
+    /** Removes a client's instance. An empty id ends the group's broadcast in the topic. */
+    record Leave(GroupTopic subscription, String clientId) implements PopChange {
+        @Override
+        public void write(Encoder out) {
+            out.number(LEAVE)
+                    .text(subscription.group())
+                    .text(subscription.topic())
+                    .text(clientId);
+        }
+    }
+
+    /** A {@link Seek} for every instance of a group. */
+    record SeekAll(GroupQueue queue, long offset) implements PopChange {
+        @Override
+        public void write(Encoder out) {
+            queue.write(out.number(SEEK_ALL)).number(offset);
         }
     }
 

@@ -16,6 +16,7 @@ record PopContext(
         PopState state,
         PopLog log,
         PopOffsets offsets,
+        KeyIndexes keys,
         LongPolls polls,
         PopRules rules,
         PopService.Setup setup,

@@ -22,6 +22,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The requests of pop consumers. */
 public final class PopHandlers {
@@ -42,6 +44,7 @@ public final class PopHandlers {
     private final ExtensionPoint<LiteReceipts> lite;
     private final PopConsumers consumers;
     private final UnorderedReads unordered;
+    private final PopClient.Members members;
 
     /** {@code observer} is notified of delivered messages. */
     public PopHandlers(
@@ -50,7 +53,9 @@ public final class PopHandlers {
             AccessGuard guard,
             ExtensionPoint<LiteReceipts> lite,
             PopConsumers consumers,
-            UnorderedReads unordered) {
+            UnorderedReads unordered,
+            PopClient.Members members) {
+        this.members = members;
         this.consumers = consumers;
         this.unordered = unordered;
         this.lite = lite;
@@ -78,7 +83,8 @@ public final class PopHandlers {
         int bulkMessages = BulkPop.maxMessagesOf(exchange.command().ext());
         boolean isBulk = bulkMessages > 0;
         int granted = isBulk && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : bulkMessages;
-        CompletableFuture<Popped> result = service.pop(request, granted, exchange.connection(), allowed);
+        CompletableFuture<Popped> result = service.pop(
+                request, granted, exchange.connection(), allowed, () -> clientOf(request.group(), exchange));
         if (isBulk) {
             consumers.popped(request.group(), request.topic(), request.expression(), exchange);
         }
@@ -90,6 +96,14 @@ public final class PopHandlers {
         return result.thenApply(popped -> popped.deliveries().isEmpty()
                 ? nothing(PopCodes.POLLING_TIMEOUT, popped)
                 : delivered(request, isBulk, holder, popped));
+    }
+
+    private @Nullable PopClient clientOf(String group, Exchange exchange) {
+        ExtFields header = exchange.command().ext();
+        String id = NamedPop.clientIdOf(header);
+        return id == null
+                ? members.find(group, exchange.connection())
+                : new PopClient(id, NamedPop.subscribedMillisAgoOf(header));
     }
 
     /** A consumer cannot do this itself, because another message may crash it first. If it fails, the attempt counts. */
@@ -134,7 +148,7 @@ public final class PopHandlers {
         PopMessage.Answer answer = new PopMessage.Answer(
                 popped.popTime(),
                 request.invisibleMillis(),
-                request.ordered() ? PopReceipt.ORDERED : 0,
+                Math.max(all.get(0).queue().instance(), request.ordered() ? PopReceipt.ORDERED : 0),
                 popped.remaining(),
                 isBulk ? null : starts.toString(),
                 isBulk ? null : offsets.toString());
@@ -148,7 +162,7 @@ public final class PopHandlers {
     }
 
     private Reply peek(PeekMessage request) {
-        Popped popped = service.peek(request);
+        Popped popped = service.peeks().peek(request);
         return popped.deliveries().isEmpty()
                 ? nothing(ResponseCode.PULL_NOT_FOUND, popped)
                 : found(popped, new PopMessage.Answer(0, 0, 0, popped.remaining(), null, null).toExt());
@@ -221,7 +235,10 @@ public final class PopHandlers {
     private CompletionStage<Reply> awaitMessages(PopNotification request, Exchange exchange) {
         try {
             return service.awaitMessages(
-                            request, exchange.connection(), watchRights(exchange, request.group(), request.topic()))
+                            request,
+                            exchange.connection(),
+                            watchRights(exchange, request.group(), request.topic()),
+                            () -> clientOf(request.group(), exchange))
                     .thenApply(found -> Reply.ok(PopNotification.answer(found, false)));
         } catch (RequestFailed refusal) {
             if (refusal.code() != PopCodes.POLLING_FULL) {
@@ -241,6 +258,7 @@ public final class PopHandlers {
         return new GroupQueue(
                 request.group(),
                 topic.startsWith(Names.RETRY) && topic.startsWith(Names.RETRY, inner) ? topic.substring(inner) : topic,
-                request.queueId());
+                request.queueId(),
+                NamedPop.instanceOf(request.receipt().reviveQueueId()));
     }
 }

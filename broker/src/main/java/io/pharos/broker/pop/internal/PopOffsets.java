@@ -69,7 +69,8 @@ final class PopOffsets {
         GroupQueue unstarted = fromOldest
                 ? null
                 : queues.stream()
-                        .filter(queue -> state.find(queue) == null
+                        .filter(queue -> queue.instance() == GroupQueue.SHARED
+                                && state.find(queue) == null
                                 && committed(queue) < 0
                                 && !queue.topic().startsWith(Names.RETRY))
                         .findFirst()
@@ -101,6 +102,16 @@ final class PopOffsets {
         }
         long added =
                 seeks.stream().filter(seek -> state.find(seek.queue()) == null).count();
+        requireRoomFor(added);
+        CompletableFuture<?>[] applied = seeks.stream()
+                .map(seek -> log.add(seek).thenRun(() -> followed(seek.queue(), seek.offset())))
+                .toArray(CompletableFuture<?>[]::new);
+        log.flush();
+        return CompletableFuture.allOf(applied);
+    }
+
+    /** Throws {@link RequestFailed} unless the pop state may get further queues. */
+    void requireRoomFor(long added) {
         if (added > 0 && state.queueCount() + added > maxQueues) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
@@ -108,11 +119,6 @@ final class PopOffsets {
                             + " queues of groups; delete unused groups, or raise PHAROS_HEAP");
         }
         memory.require(added, ResponseCode.SYSTEM_ERROR, "no pop state was created for the group");
-        CompletableFuture<?>[] applied = seeks.stream()
-                .map(seek -> log.add(seek).thenRun(() -> followed(seek)))
-                .toArray(CompletableFuture<?>[]::new);
-        log.flush();
-        return CompletableFuture.allOf(applied);
     }
 
     /** Where a queue must be moved; -1 if it is in the right place. */
@@ -120,6 +126,12 @@ final class PopOffsets {
         long max = store.maxOffset(queue.topic(), queue.queueId());
         long committed = committed(queue);
         PopQueue known = state.find(queue);
+        if (queue.instance() != GroupQueue.SHARED) {
+            // A queue in which an instance has no cursor is newer than the instance.
+            return known == null
+                    ? store.minOffset(queue.topic(), queue.queueId())
+                    : known.position().cursor() > max ? max : -1;
+        }
         if (known != null && !isOutdated(queue, known)) {
             PopQueue.Position position = known.position();
             if (position.cursor() <= max) {
@@ -154,7 +166,7 @@ final class PopOffsets {
         PopQueue.Position position = known == null ? null : known.position();
         if (position == null
                 || offset == position.consumed()
-                || (offset > position.cursor() && position.leases() == 0)) {
+                || (offset > position.cursor() && position.consumed() == position.cursor())) {
             return CompletableFuture.completedFuture(null);
         }
         return moveTo(queue, offset);
@@ -188,7 +200,8 @@ final class PopOffsets {
 
     /** Whether a reset or a commit has moved the group away from its pop state, which the next pop replaces. */
     boolean isOutdated(GroupQueue queue, PopQueue known) {
-        return isReset(queue) || committed(queue) > known.position().cursor();
+        return queue.instance() == GroupQueue.SHARED
+                && (isReset(queue) || committed(queue) > known.position().cursor());
     }
 
     private boolean isReset(GroupQueue queue) {
@@ -196,12 +209,11 @@ final class PopOffsets {
     }
 
     /** Synchronized with {@link #publish(GroupQueue)}, which must not store a position from before the reset. */
-    private synchronized void followed(PopChange.Seek seek) {
-        GroupQueue queue = seek.queue();
-        if (reset(queue) == seek.offset()) {
+    synchronized void followed(GroupQueue queue, long offset) {
+        if (queue.instance() == GroupQueue.SHARED && reset(queue) == offset) {
             offsets.followReset(queue.group(), queue.topic(), queue.queueId());
         }
-        publish(queue);
+        publish(queue.withInstance(GroupQueue.SHARED));
     }
 
     /** Updates the consumer offsets of all queues that have changed. */
@@ -218,23 +230,59 @@ final class PopOffsets {
         }
     }
 
+    /** A group that broadcasts is where its slowest instance is, and a new instance may start before that. */
     private synchronized void publish(GroupQueue queue) {
-        PopQueue known = state.find(queue);
-        if (known != null && !isReset(queue) && !pendingCommits.containsKey(queue)) {
-            PopQueue.Position position = known.position();
-            offsets.pulled(queue.group(), queue.topic(), queue.queueId(), 0, position.cursor());
-            offsets.commit(queue.group(), queue.topic(), queue.queueId(), position.consumed());
+        long consumed = Long.MAX_VALUE;
+        long delivered = Long.MAX_VALUE;
+        boolean mayRewind = false;
+        for (GroupQueue owner : state.ownersOf(queue)) {
+            PopQueue known = state.find(owner);
+            if (known == null) {
+                return;
+            }
+            consumed = Math.min(consumed, known.position().consumed());
+            delivered = Math.min(delivered, known.firstUndelivered());
+            mayRewind = owner.instance() != GroupQueue.SHARED;
+        }
+        if (consumed < Long.MAX_VALUE) {
+            publish(queue, consumed, delivered, mayRewind);
+        }
+    }
+
+    private void publish(GroupQueue queue, long consumed, long delivered, boolean mayRewind) {
+        if (!isReset(queue) && !pendingCommits.containsKey(queue)) {
+            offsets.pulled(queue.group(), queue.topic(), queue.queueId(), 0, delivered);
+            offsets.commit(queue.group(), queue.topic(), queue.queueId(), consumed, mayRewind);
+        }
+    }
+
+    /** Updates the offset of a group that broadcasts. Without an instance it is owed nothing. May wait for the disk. */
+    void publishBroadcast(GroupQueue queue) throws IOException {
+        long end = store.maxOffset(queue.topic(), queue.queueId());
+        synchronized (this) {
+            if (state.ownersOf(queue).isEmpty()) {
+                publish(queue, end, end, false);
+            } else {
+                publish(queue);
+            }
         }
     }
 
     /** How many messages at or after a consumer offset are acknowledged or were skipped by the filter. */
     long acknowledgedAfter(GroupQueue queue, long committed) {
+        return state.ownersOf(queue).stream()
+                .mapToLong(owner -> finishedAfter(owner, committed))
+                .min()
+                .orElse(0);
+    }
+
+    private long finishedAfter(GroupQueue queue, long committed) {
         PopQueue known = state.find(queue);
         if (known == null || isReset(queue)) {
             return 0;
         }
         PopQueue.Position position = known.position();
-        return Math.max(0, position.cursor() - position.leases() - committed);
+        return Math.max(0, position.cursor() - position.leases() - position.passedOver() - committed);
     }
 
     /** Whether a consumer offset of the group lies after what it has popped. */
@@ -244,11 +292,13 @@ final class PopOffsets {
                         > queue.getValue().position().cursor());
     }
 
-    private long committed(GroupQueue queue) {
+    /** -1 for none. */
+    long committed(GroupQueue queue) {
         return offsets.find(queue.group(), queue.topic(), queue.queueId()).orElse(-1);
     }
 
-    private long reset(GroupQueue queue) {
+    /** The target of a reset that no consumer has followed yet; -1 for none. */
+    long reset(GroupQueue queue) {
         return offsets.findReset(queue.group(), queue.topic(), queue.queueId()).orElse(-1);
     }
 }

@@ -15,6 +15,8 @@ import io.pharos.store.TagFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +49,7 @@ final class PopPlan {
     private final long nowMillis;
     private final List<Part> parts = new ArrayList<>();
     private final List<ReadResult> reads = new ArrayList<>();
+    private final Map<KeyQueue, Admitted> admitted = new LinkedHashMap<>();
     private int maxMessages;
     private long popTime;
     private int messages;
@@ -66,6 +69,13 @@ final class PopPlan {
             return messages.stream()
                     .map(message -> message.record().queueOffset())
                     .toList();
+        }
+    }
+
+    /** The first deliveries from one queue whose keys have had their turn. */
+    private record Admitted(KeyIndex index, KeyQueue queue, List<Popped.Delivery> messages, List<Long> offsets) {
+        void giveBack() {
+            offsets.forEach(offset -> index.turns.giveBack(queue.message(offset)));
         }
     }
 
@@ -112,6 +122,46 @@ final class PopPlan {
         return logFailure;
     }
 
+    /** How many more messages it takes. */
+    int room() {
+        return maxMessages - messages;
+    }
+
+    @Nullable
+    ReadPacer pacer() {
+        return pacer;
+    }
+
+    /** A further attempt may find more. */
+    void tryAgain() {
+        needed = needed == null ? thread : needed;
+    }
+
+    void addRemaining(long count) {
+        remaining += count;
+    }
+
+    /** Whether this thread may evaluate the pop's filter. If not, a further attempt is needed. */
+    boolean mayFilter() {
+        boolean may = poll.filter().sql() == null || thread.allows(ThreadKind.FILTER);
+        needed = may ? needed : ThreadKind.FILTER;
+        return may;
+    }
+
+    TagFilter filterFor(GroupQueue key) {
+        return poll.filter().forRead(key.topic(), context.setup().filters());
+    }
+
+    /** Adds a first delivery that an index has admitted, and gives it back to the index unless it gets a lease. */
+    void addAdmitted(KeyIndex index, KeyQueue queue, MessageRecord record) {
+        Admitted part = admitted.computeIfAbsent(
+                queue, same -> new Admitted(index, queue, new ArrayList<>(), new ArrayList<>()));
+        part.messages.add(new Popped.Delivery(queue.name, record, 0));
+        part.offsets.add(record.queueOffset());
+        messages++;
+        bytes += record.size();
+    }
+
     /** Adds a queue's expired messages, or else its new ones. */
     void add(GroupQueue key, PopQueue queue, boolean mayLeaseNew) throws IOException {
         queue.setPoppedInOrder(poll.request().ordered());
@@ -127,7 +177,7 @@ final class PopPlan {
             maxMessages = messages + room;
         }
         if (!offer.due().isEmpty()) {
-            addDue(key, queue, offer);
+            addDue(key, queue, offer, poll.request().ordered());
         }
         if (offer.next() >= 0 && mayLeaseNew && !isFull()) {
             addNew(key, queue, offer);
@@ -152,10 +202,19 @@ final class PopPlan {
         return new PopQueue.Offer(due, all.repeated(), all.next(), all.generation());
     }
 
-    private void addDue(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
+    /** Adds the expired messages of a queue that have their key's turn. */
+    void addDue(KeyIndex index, KeyQueue queue) throws IOException {
+        queue.state.used(context.setup().clock().monotonicNanos());
+        PopQueue.Offer offer = index.offerDue(queue, nowMillis, Math.min(room(), PopMessage.MAX_MESSAGES));
+        if (!offer.due().isEmpty()) {
+            addDue(queue.name, queue.state, offer, false);
+        }
+    }
+
+    private void addDue(GroupQueue key, PopQueue queue, PopQueue.Offer offer, boolean ordered) throws IOException {
         int maxRetries = context.rules().maxRetries(key.group());
         List<Popped.Delivery> again = new ArrayList<>();
-        boolean isOrderedRetry = poll.request().ordered() && !offer.repeated();
+        boolean isOrderedRetry = ordered && !offer.repeated();
         if (isOrderedRetry
                 && !queue.changeBlockedLeases(blocked -> submit(queue, offer, uncount(key, blocked), false))) {
             return;
@@ -183,10 +242,10 @@ final class PopPlan {
                 again.add(new Popped.Delivery(key, record, retries));
                 popTime = Math.max(popTime, lease.popTime() + 1);
                 bytes += record.size();
-            } else if (again.isEmpty() || !poll.request().ordered()) {
+            } else if (again.isEmpty() || !ordered) {
                 deadLetter(key, queue, offer, lease, record.physicalOffset());
-                needed = needed == null ? thread : needed;
-                if (poll.request().ordered()) {
+                tryAgain();
+                if (ordered) {
                     break;
                 }
             } else {
@@ -206,14 +265,10 @@ final class PopPlan {
 
     private void addNew(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
         long max = context.source().maxOffset(key.topic(), key.queueId());
-        if (offer.next() >= max) {
+        if (offer.next() >= max || !mayFilter()) {
             return;
         }
-        if (poll.filter().sql() != null && !thread.allows(ThreadKind.FILTER)) {
-            needed = ThreadKind.FILTER;
-            return;
-        }
-        TagFilter filter = poll.filter().forRead(key.topic(), context.setup().filters());
+        TagFilter filter = filterFor(key);
         ReadResult found = read(key, offer.next(), maxMessages - messages, filter, pacer);
         if (found == null || found.next() <= offer.next()) {
             return;
@@ -278,8 +333,9 @@ final class PopPlan {
     }
 
     /** Null if this thread may not wait for the disk, or if the group must wait for its quota. */
-    private @Nullable ReadResult read(
-            GroupQueue key, long offset, int max, TagFilter filter, @Nullable ReadPacer limits) throws IOException {
+    @Nullable
+    ReadResult read(GroupQueue key, long offset, int max, TagFilter filter, @Nullable ReadPacer limits)
+            throws IOException {
         ReadPermit permit =
                 ReadPermit.take(limits, context.source(), new QueueName(key.topic(), key.queueId()), offset, max);
         if (permit == null) {
@@ -302,7 +358,8 @@ final class PopPlan {
         }
     }
 
-    private @Nullable ReadResult read(QueueRead read) throws IOException {
+    @Nullable
+    ReadResult read(QueueRead read) throws IOException {
         ReadResult found = thread.allows(ThreadKind.DISK)
                 ? context.source().readBlocking(read)
                 : context.source().readNow(read);
@@ -355,6 +412,18 @@ final class PopPlan {
         return cause instanceof RequestFailed refusal && !TRANSIENT_CODES.contains(refusal.code());
     }
 
+    /** Adds a change that reserves nothing. */
+    void submit(PopChange change, Runnable unlessApplied) {
+        CompletableFuture<?> unused = context.log().add(change).whenComplete((applied, failure) -> {
+            if (failure != null) {
+                logFailure = failure;
+            }
+            if (failure != null || !applied) {
+                unlessApplied.run();
+            }
+        });
+    }
+
     private void submit(PopQueue queue, PopQueue.Offer offer, PopChange.OfQueue change, boolean wakes) {
         CompletableFuture<Boolean> applied = reserve(queue, offer, change);
         if (wakes) {
@@ -376,6 +445,7 @@ final class PopPlan {
 
     /** Ends a plan that delivers nothing. */
     void abandon() {
+        admitted.values().forEach(Admitted::giveBack);
         reads.forEach(ReadResult::release);
         context.log().flush();
     }
@@ -397,6 +467,13 @@ final class PopPlan {
                 }
             });
         }
+        for (Admitted part : admitted.values()) {
+            all = all.thenAcceptBoth(take(part, terms), (earlier, applied) -> {
+                if (applied) {
+                    delivered.addAll(part.messages);
+                }
+            });
+        }
         context.log().flushDirectly();
         return all.whenComplete((done, failure) -> {
                     context.pendingLeases().addAndGet(-messages);
@@ -404,6 +481,21 @@ final class PopPlan {
                         reads.forEach(ReadResult::release);
                     }
                 })
-                .thenApply(done -> new Popped(popTime, delivered, remaining, reads));
+                .thenApply(done -> admitted.isEmpty()
+                        ? new Popped(popTime, delivered, remaining, reads)
+                        : Popped.sorted(popTime, delivered, remaining, reads));
+    }
+
+    private CompletableFuture<Boolean> take(Admitted part, PopChange.Terms terms) {
+        PopQueue state = part.queue.state;
+        Collections.sort(part.offsets);
+        PopChange.Take change =
+                new PopChange.Take(part.queue.name, state.position().cursor(), part.offsets, terms);
+        return reserve(state, PopQueue.Offer.NONE, change).whenComplete((applied, failure) -> {
+            if (failure != null || !applied) {
+                part.giveBack();
+                part.index.wakeUp();
+            }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.pop.internal.keys.OffsetSet;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Encoder;
 import java.util.ArrayList;
@@ -9,18 +10,28 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The pop state of a group in one queue. Thread-safe.
  *
- * <p>The cursor and the leases are confirmed state. A master also reserves messages while their change is on its way
+ * <p>The cursor, the leases and the offsets that were passed over are confirmed state. A master also reserves messages while their change is on its way
  * through the log. Reservations only avoid rejected changes; correctness does not depend on them.
  */
 final class PopQueue {
-    /** The first offset that was never delivered. */
+    /** Bounds the memory that one change can take. No index of keys holds so many messages. */
+    static final long MAX_PASSED_OVER = 1 << 26;
+
+    /** No message from here on was delivered. */
     private long cursor;
+
+    /** The undelivered offsets before the cursor, which have had to wait for their keys. */
+    private final OffsetSet passedOver = new OffsetSet();
+
+    private @Nullable LongConsumer onAcknowledged;
 
     private final Leases leases;
     private long attemptHash;
@@ -58,14 +69,55 @@ final class PopQueue {
      * @param repeated whether those belong to the same attempt id, and need not have expired
      * @param next where new messages start; -1 if none may be delivered
      */
-    record Offer(List<Lease> due, boolean repeated, long next, int generation) {}
+    record Offer(List<Lease> due, boolean repeated, long next, int generation) {
+        static final Offer NONE = new Offer(List.of(), false, -1, 0);
+    }
 
     /**
      * The group's progress in the queue.
      *
      * @param consumed all messages before this offset are acknowledged
      */
-    record Position(long consumed, long cursor, int leases) {}
+    record Position(long consumed, long cursor, int leases, long passedOver) {}
+
+    enum Status {
+        UNDELIVERED,
+        LEASED,
+        FINISHED
+    }
+
+    synchronized Status statusOf(long offset) {
+        if (isUndelivered(offset)) {
+            return Status.UNDELIVERED;
+        }
+        return leases.find(offset) == null ? Status.FINISHED : Status.LEASED;
+    }
+
+    synchronized boolean isUndelivered(long offset) {
+        return offset >= cursor || passedOver.contains(offset);
+    }
+
+    synchronized long firstUndelivered() {
+        return Math.min(cursor, passedOver.ceiling(0));
+    }
+
+    /** The lowest offset from one on whose message is not finished. */
+    synchronized long nextUnfinished(long offset) {
+        return isUndelivered(offset)
+                ? offset
+                : Math.min(cursor, Math.min(leases.ceiling(offset), passedOver.ceiling(offset)));
+    }
+
+    /** Sets who gets each offset whose lease is removed. It is called under this queue's lock. */
+    synchronized void onAcknowledged(@Nullable LongConsumer listener) {
+        onAcknowledged = listener;
+    }
+
+    /** The expired leases that a condition permits, and no new messages. */
+    synchronized Offer offerDue(long nowMillis, int max, LongPredicate isPermitted) {
+        List<Lease> due = leases.expired(nowMillis, max, isPermitted.negate().or(reservedLeases::contains));
+        return new Offer(due, false, -1, generation);
+    }
 
     synchronized Offer offer(long nowMillis, int max, boolean ordered, long popAttemptHash) {
         long next = Math.max(cursor, reservedCursor);
@@ -91,6 +143,8 @@ final class PopQueue {
         } else if (change instanceof PopChange.Redeliver redeliver) {
             pendingDeliveries++;
             reservedLeases.addAll(redeliver.offsets());
+        } else if (change instanceof PopChange.Take) {
+            pendingDeliveries++;
         }
     }
 
@@ -104,6 +158,8 @@ final class PopQueue {
         } else if (change instanceof PopChange.Redeliver redeliver) {
             pendingDeliveries--;
             redeliver.offsets().forEach(reservedLeases::remove);
+        } else if (change instanceof PopChange.Take) {
+            pendingDeliveries--;
         }
     }
 
@@ -118,6 +174,41 @@ final class PopQueue {
         }
         cursor = change.to();
         return true;
+    }
+
+    synchronized boolean apply(PopChange.Take change) {
+        if (cursor < change.minCursor()) {
+            return false;
+        }
+        for (long offset : change.offsets()) {
+            if (!isUndelivered(offset) || offset - cursor > MAX_PASSED_OVER) {
+                return false;
+            }
+        }
+        change.offsets().forEach(offset -> markDelivered(offset, offset + 1));
+        leases.insert(change.offsets(), change.terms().popTime(), change.terms().visibleAt());
+        attemptHash = 0;
+        return true;
+    }
+
+    synchronized boolean apply(PopChange.Skip change) {
+        List<Long> ranges = change.ranges();
+        for (int i = 0; i + 1 < ranges.size(); i += 2) {
+            if (cursor < change.minCursor() || ranges.get(i) - cursor > MAX_PASSED_OVER) {
+                return false;
+            }
+            markDelivered(ranges.get(i), ranges.get(i + 1));
+        }
+        return true;
+    }
+
+    private void markDelivered(long from, long to) {
+        if (from < cursor) {
+            passedOver.remove(from, to);
+        } else {
+            passedOver.append(cursor, from);
+        }
+        cursor = Math.max(cursor, to);
     }
 
     synchronized boolean apply(PopChange.Redeliver change) {
@@ -145,6 +236,9 @@ final class PopQueue {
             Lease lease = leases.find(offset);
             if (lease != null && lease.popTime() == change.popTime()) {
                 leases.remove(offset);
+                if (onAcknowledged != null) {
+                    onAcknowledged.accept(offset);
+                }
             } else if (lease != null) {
                 all = false;
             }
@@ -255,12 +349,49 @@ final class PopQueue {
                 .collect(Collectors.groupingBy(Lease::popTime, Collectors.mapping(Lease::offset, Collectors.toList())));
     }
 
+    /** The changes that end the leased and the passed over messages from one offset to before another. */
+    synchronized List<PopChange> changesToFinish(GroupQueue key, long from, long to) {
+        List<PopChange> changes = new ArrayList<>();
+        leasedByPopTime(from, to).forEach((popTime, offsets) -> changes.add(new PopChange.Ack(key, offsets, popTime)));
+        if (passedOver.ceiling(from) < to) {
+            changes.add(new PopChange.Skip(key, cursor, List.of(from, Math.min(to, cursor))));
+        }
+        return changes;
+    }
+
     synchronized int leaseCount() {
         return leases.size();
     }
 
     synchronized Position position() {
-        return new Position(leases.size() == 0 ? cursor : leases.lowestOffset(), cursor, leases.size());
+        long undelivered = firstUndelivered();
+        return new Position(
+                leases.size() == 0 ? undelivered : Math.min(undelivered, leases.lowestOffset()),
+                cursor,
+                leases.size(),
+                passedOver.size());
+    }
+
+    /** The lowest leased offset from one on; {@link Long#MAX_VALUE} for none. */
+    synchronized long nextLeased(long offset) {
+        return leases.ceiling(offset);
+    }
+
+    synchronized int holderOf(long offset) {
+        return leases.holderOf(offset);
+    }
+
+    /** 0 if no offset is passed over. */
+    synchronized long passedOverBytes() {
+        return passedOver.size() == 0 ? 0 : passedOver.bytes();
+    }
+
+    synchronized void writePassedOver(Encoder out) {
+        passedOver.write(out);
+    }
+
+    synchronized void loadPassedOver(Decoder in) {
+        passedOver.load(in);
     }
 
     synchronized boolean mayHaveExpired(long nowMillis) {

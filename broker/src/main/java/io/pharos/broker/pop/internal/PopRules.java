@@ -33,6 +33,12 @@ public interface PopRules {
         return null;
     }
 
+    /** Throws {@link io.pharos.protocol.frame.RequestFailed} if a group with keys cannot read a topic. */
+    default void checkKeysApply(GroupConfig group, String topic) {}
+
+    /** Raises the feature level for keys and broadcasts, or throws if a replica is too old. */
+    default void requireLevel() {}
+
     /** How often a message is delivered again before it becomes a dead letter. */
     int maxRetries(String group);
 

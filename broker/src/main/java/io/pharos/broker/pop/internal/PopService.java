@@ -8,12 +8,9 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.queue.internal.LongPollQuota;
 import io.pharos.broker.queue.internal.LongPolls;
-import io.pharos.broker.queue.internal.QueueRead;
-import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
-import io.pharos.protocol.broker.PeekMessage;
 import io.pharos.protocol.broker.PollingInfo;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
@@ -21,13 +18,11 @@ import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.MessageStore;
 import io.pharos.store.QueueName;
-import io.pharos.store.TagFilter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,13 +47,15 @@ public final class PopService implements MasterService {
     private static final int RETAINED_PER_POLL = 1_300;
     private static final int RETAINED_PER_LEASE = 48;
     private static final int RETAINED_PER_QUEUE = 600;
-    private static final int PEEK_BYTES = 256 * 1024;
+    private static final int TICKS_PER_SWEEP = 20;
 
     private final PopContext context;
     private final LongPollQuota quota;
 
     private final Map<GroupTopic, Poller> pollers = new ConcurrentHashMap<>();
 
+    private final Broadcasts broadcasts;
+    private int ticks;
     private volatile boolean master;
 
     private volatile Scheduler.@Nullable Cancellation ticking;
@@ -98,12 +96,14 @@ public final class PopService implements MasterService {
         PopLog log = new PopLog(state, writer);
         MemoryBudget memory = setup.limits.memory;
         MemoryAccount queues = memory.open("pop_queues", MemoryBudget.Kind.STORED, RETAINED_PER_QUEUE)
-                .countBy(state::queueCount);
+                .countBy(() -> state.queueCount() + 2L * state.instances().size());
         MemoryAccount leases = memory.open("pop_leases", MemoryBudget.Kind.STORED, RETAINED_PER_LEASE)
                 .countBy(state::leaseCount);
         PopOffsets popOffsets = new PopOffsets(
                 state, log, offsets, store, rules, setup.limits.queues, queues, setup.logLimiter, setup.disk);
-        context = new PopContext(state, log, popOffsets, polls, rules, setup, leases, new AtomicInteger());
+        KeyIndexes keys = new KeyIndexes(state, rules, setup.clock, memory);
+        context = new PopContext(state, log, popOffsets, keys, polls, rules, setup, leases, new AtomicInteger());
+        broadcasts = new Broadcasts(context, store, this::realign);
         quota = polls.newQuota("waiting_pops", setup.limits.polls, RETAINED_PER_POLL);
     }
 
@@ -115,7 +115,7 @@ public final class PopService implements MasterService {
     @Override
     public synchronized void start() {
         master = true;
-        if (context.state().queueCount() > 0) {
+        if (context.state().hasAny(key -> true)) {
             startTicking();
         }
     }
@@ -129,6 +129,8 @@ public final class PopService implements MasterService {
         }
         pollers.values().forEach(Poller::close);
         pollers.clear();
+        context.keys().clear();
+        broadcasts.clear();
     }
 
     /** Brings the consumer offsets up to date now. */
@@ -139,7 +141,12 @@ public final class PopService implements MasterService {
     }
 
     /** {@code bulkMessages} is 0 for an ordinary pop. */
-    CompletableFuture<Popped> pop(PopMessage request, int bulkMessages, Connection consumer, BooleanSupplier allowed) {
+    CompletableFuture<Popped> pop(
+            PopMessage request,
+            int bulkMessages,
+            Connection consumer,
+            BooleanSupplier allowed,
+            Supplier<@Nullable PopClient> client) {
         if (request.maxMessages() < 1 || request.maxMessages() > PopMessage.MAX_MESSAGES) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
@@ -150,15 +157,19 @@ public final class PopService implements MasterService {
         PopFilter filter = PopFilter.of(request.expressionType(), request.expression(), setup.filters);
         String sql = filter.sql();
         if (sql == null) {
-            return poll(request, bulkMessages, filter, false, consumer, allowed);
+            return poll(request, bulkMessages, filter, false, consumer, allowed, client);
         }
         // An invalid expression is refused at once, not when the next message arrives.
         return CompletableFuture.supplyAsync(() -> setup.filters.get(sql), setup.filters.executor())
-                .thenCompose(compiled -> poll(request, bulkMessages, filter, false, consumer, allowed));
+                .thenCompose(compiled -> poll(request, bulkMessages, filter, false, consumer, allowed, client));
     }
 
     /** Completes with whether a pop may find a message. */
-    CompletableFuture<Boolean> awaitMessages(PopNotification request, Connection consumer, BooleanSupplier allowed) {
+    CompletableFuture<Boolean> awaitMessages(
+            PopNotification request,
+            Connection consumer,
+            BooleanSupplier allowed,
+            Supplier<@Nullable PopClient> client) {
         PopMessage pop = new PopMessage(
                 request.group(),
                 request.topic(),
@@ -172,7 +183,7 @@ public final class PopService implements MasterService {
                 null,
                 request.ordered(),
                 request.attemptId());
-        return poll(pop, 0, PopFilter.ALL, true, consumer, allowed).thenApply(found -> found.remaining() > 0);
+        return poll(pop, 0, PopFilter.ALL, true, consumer, allowed, client).thenApply(found -> found.remaining() > 0);
     }
 
     private CompletableFuture<Popped> poll(
@@ -181,7 +192,8 @@ public final class PopService implements MasterService {
             PopFilter filter,
             boolean notifyOnly,
             Connection consumer,
-            BooleanSupplier allowed) {
+            BooleanSupplier allowed,
+            Supplier<@Nullable PopClient> client) {
         checkMaster();
         List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
         long waitMillis =
@@ -193,7 +205,13 @@ public final class PopService implements MasterService {
             startTicking();
         }
         GroupTopic key = new GroupTopic(request.group(), request.topic());
-        Poller poller = findPoller(key.group(), key.topic());
+        return broadcasts.isBroadcast(key.group())
+                ? broadcasts.instanceOf(key, client.get()).thenCompose(number -> serve(key.withInstance(number), poll))
+                : serve(key, poll);
+    }
+
+    private CompletableFuture<Popped> serve(GroupTopic key, Poll poll) {
+        Poller poller = pollers.get(key);
         while (poller == null || !poller.add(poll)) {
             poller = replacePoller(key, poller);
         }
@@ -235,6 +253,7 @@ public final class PopService implements MasterService {
     /** As {@link #ack}. A {@link #flush} must follow. */
     CompletableFuture<Void> addAck(GroupQueue key, List<Long> offsets, long popTime) {
         checkMaster();
+        broadcasts.heard(key.instance());
         PopQueue queue = context.state().find(key);
         long nowMillis = context.setup().clock.wallMillis();
         List<Long> held = new ArrayList<>(offsets.size());
@@ -251,7 +270,7 @@ public final class PopService implements MasterService {
         CompletableFuture<Void> done = held.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : context.log().add(new PopChange.Ack(key, held, popTime)).thenAccept(applied -> {
-                    Poller poller = findPoller(key.group(), key.topic());
+                    Poller poller = pollers.get(key.groupTopic());
                     if (poller != null) {
                         poller.acknowledged();
                     }
@@ -268,6 +287,7 @@ public final class PopService implements MasterService {
             GroupQueue key, long offset, long popTime, long invisibleMillis, boolean suspend) {
         checkMaster();
         checkInvisibleTime(invisibleMillis);
+        broadcasts.heard(key.instance());
         if (heldLease(key, offset, popTime) == null) {
             throw invalidReceipt(key, offset, "the message is already acknowledged");
         }
@@ -318,6 +338,11 @@ public final class PopService implements MasterService {
         return new LeaseReports(context);
     }
 
+    /** What tools may know about keys and broadcasts. */
+    public KeyReports keyReports() {
+        return new KeyReports(context);
+    }
+
     /** Refuses the renewal of a lease whose invisible time the consumer has changed. */
     void checkVisibleAt(GroupQueue key, long offset, long popTime, long expected) {
         checkMaster();
@@ -339,7 +364,7 @@ public final class PopService implements MasterService {
 
     private static @Nullable Lease heldLease(
             GroupQueue key, @Nullable PopQueue queue, long offset, long popTime, long nowMillis) {
-        if (queue == null || offset < 0 || offset >= queue.position().cursor()) {
+        if (queue == null || offset < 0 || queue.isUndelivered(offset)) {
             throw invalidReceipt(key, offset, "the message was not delivered, or the group's offset was reset");
         }
         Lease lease = queue.lease(offset);
@@ -352,66 +377,8 @@ public final class PopService implements MasterService {
         return lease;
     }
 
-    /** The messages that pops would deliver next. May wait for the disk. */
-    Popped peek(PeekMessage request) {
-        String topic = request.topic();
-        List<GroupQueue> all = context.rules().queues(request.group(), topic, request.queueId());
-        int max = Math.min(request.maxMessages(), PopMessage.MAX_MESSAGES);
-        List<Popped.Delivery> messages = new ArrayList<>();
-        List<ReadResult> reads = new ArrayList<>();
-        long nowMillis = context.setup().clock.wallMillis();
-        long remaining = 0;
-        int bytes = 0;
-        try {
-            for (GroupQueue queue : select(all, topic, request.queueId())) {
-                PopQueue.Offer offer = preview(context, queue, nowMillis, null);
-                long next = Math.max(offer.next(), context.source().minOffset(queue.topic(), queue.queueId()));
-                remaining += offer.due().size() + context.source().maxOffset(queue.topic(), queue.queueId()) - next;
-                for (int i = 0; i <= offer.due().size() && messages.size() < max && bytes < PEEK_BYTES; i++) {
-                    Lease due = i < offer.due().size() ? offer.due().get(i) : null;
-                    ReadResult found = context.source()
-                            .readBlocking(new QueueRead(
-                                    queue.topic(),
-                                    queue.queueId(),
-                                    due == null ? next : due.offset(),
-                                    due == null ? max - messages.size() : 1,
-                                    PEEK_BYTES,
-                                    TagFilter.ALL));
-                    reads.add(found);
-                    bytes += found.bytes();
-                    found.buffers().stream()
-                            .flatMap(buffer -> Records.of(buffer).stream())
-                            .forEach(record ->
-                                    messages.add(new Popped.Delivery(queue, record, due == null ? 0 : due.attempts())));
-                }
-            }
-        } catch (IOException failure) {
-            reads.forEach(ReadResult::release);
-            throw unreadable(failure);
-        }
-        return new Popped(0, messages, Math.max(0, remaining - messages.size()), reads);
-    }
-
-    /** What a queue offers to a poll, or to an unordered pop, without starting the queue. */
-    static PopQueue.Offer preview(PopContext context, GroupQueue key, long nowMillis, @Nullable Poll poll)
-            throws IOException {
-        PopQueue queue = context.state().find(key);
-        if (queue == null || context.offsets().isOutdated(key, queue)) {
-            queue = new PopQueue(context.offsets().start(key));
-        }
-        return poll == null
-                ? queue.offer(nowMillis, PopMessage.MAX_MESSAGES, false, 0)
-                : queue.offer(nowMillis, 1, poll.request().ordered(), poll.attemptHash());
-    }
-
-    /** The queues that a request names. Any request reads those of a retry topic too. */
-    static List<GroupQueue> select(List<GroupQueue> all, String topic, int queueId) {
-        return queueId < 0
-                ? all
-                : all.stream()
-                        .filter(queue ->
-                                queue.queueId() == queueId || !queue.topic().equals(topic))
-                        .toList();
+    Peeks peeks() {
+        return new Peeks(context);
     }
 
     int waitingPolls(PollingInfo request) {
@@ -428,7 +395,11 @@ public final class PopService implements MasterService {
     /** Whether a pop of a group is being served, or waits. */
     public boolean hasPops(String group, String topic) {
         Poller poller = findPoller(group, topic);
-        return poller != null && quota.usedBy(poller) > 0;
+        return (poller != null && quota.usedBy(poller) > 0)
+                || !context.state()
+                        .instances()
+                        .numbersOf(new GroupTopic(group, topic))
+                        .isEmpty();
     }
 
     /** Whether a consumer of a group holds a message whose invisible time has not ended. */
@@ -442,15 +413,19 @@ public final class PopService implements MasterService {
 
     /** Acknowledges, for an operator, the unacknowledged messages from an offset to before another, whoever holds them. */
     public CompletableFuture<Void> finish(GroupQueue key, long from, long to) {
-        PopQueue queue = context.state().find(key);
-        Map<Long, List<Long>> byPopTime = queue == null ? Map.of() : queue.leasedByPopTime(from, to);
-        if (byPopTime.isEmpty()) {
+        List<PopChange> changes = new ArrayList<>();
+        for (GroupQueue owner : context.state().ownersOf(key)) {
+            PopQueue queue = context.state().find(owner);
+            if (queue != null) {
+                changes.addAll(queue.changesToFinish(owner, from, to));
+            }
+        }
+        if (changes.isEmpty()) {
             publishOffsets();
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<?>[] applied = byPopTime.entrySet().stream()
-                .map(delivery -> context.log().add(new PopChange.Ack(key, delivery.getValue(), delivery.getKey())))
-                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] applied =
+                changes.stream().map(context.log()::add).toArray(CompletableFuture<?>[]::new);
         context.log().flush();
         // A message that was delivered again meanwhile has another lease.
         return CompletableFuture.allOf(applied)
@@ -475,7 +450,8 @@ public final class PopService implements MasterService {
 
     /** Whether a group has popped from a topic. */
     public boolean isPopping(String group, String topic) {
-        return !context.state().of(new GroupTopic(group, topic)).isEmpty();
+        GroupTopic key = new GroupTopic(group, topic);
+        return !context.state().of(key).isEmpty() || context.state().instances().of(key) != null;
     }
 
     /** Whether a group has popped from a topic, and no pull consumer has got further since. */
@@ -492,6 +468,13 @@ public final class PopService implements MasterService {
                         .map(Map.Entry::getValue)
                 : Stream.ofNullable(findPoller(group, topic));
         readers.forEach(Poller::realign);
+        if (master) {
+            broadcasts.followResets(new GroupTopic(group, topic));
+        }
+    }
+
+    private void realign(GroupTopic key) {
+        Stream.ofNullable(pollers.get(key)).forEach(Poller::realign);
     }
 
     /** A client has set a group's offset. As in Apache RocketMQ, pops continue there. */
@@ -513,23 +496,12 @@ public final class PopService implements MasterService {
 
     /** How often an unacknowledged message was delivered again; 0 if it has no lease. */
     public int retries(GroupQueue key, long offset) {
-        PopQueue queue = context.state().find(key);
-        Lease lease = queue == null ? null : queue.lease(offset);
-        return lease == null ? 0 : Math.max(0, lease.attempts() - 1);
+        return reports().retries(key, offset);
     }
 
     /** Null if the group has no pop state in the queue, or was moved away from it. */
     public @Nullable PopStatus statusOf(GroupQueue key, long offset) {
-        PopQueue queue = context.state().find(key);
-        if (queue == null || context.offsets().isOutdated(key, queue)) {
-            return null;
-        }
-        // The cursor first, so that a delivery in between is not mistaken for an acknowledgement.
-        boolean wasPassed = offset < queue.position().cursor();
-        Lease lease = queue.lease(offset);
-        return lease == null
-                ? new PopStatus(wasPassed, -1, 0)
-                : new PopStatus(true, lease.visibleAt(), lease.attempts());
+        return reports().statusOf(key, offset);
     }
 
     /** Removes the pop state of a group in a topic, or in all for null. */
@@ -549,6 +521,10 @@ public final class PopService implements MasterService {
     private void tick() {
         long nowMillis = context.setup().clock.wallMillis();
         pollers.values().forEach(poller -> poller.wakeUpIfLeasesExpired(nowMillis));
+        if (++ticks % TICKS_PER_SWEEP == 0) {
+            context.keys().sweep();
+            broadcasts.sweep();
+        }
         publishOffsets();
     }
 

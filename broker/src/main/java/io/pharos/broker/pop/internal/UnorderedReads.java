@@ -6,6 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
@@ -81,6 +82,7 @@ public final class UnorderedReads {
         return isOrdered(read.topic())
                 && group != null
                 && !(read.followsGroup() && group.consumeMessageOrderly())
+                && PopMode.of(group).maxInflight() != 1
                 && !"false".equals(group.attributes().get(UnorderedRead.CHECK_ATTRIBUTE));
     }
 }

@@ -12,6 +12,7 @@ import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
@@ -49,6 +50,12 @@ class PopModelTest {
     private Random random;
     private boolean ordered;
 
+    /** 0 for a group without keys. */
+    private int keyLimit;
+
+    /** The wanted messages of each key, in the order of their sends to any queue. */
+    private final Map<String, List<String>> byKey = new HashMap<>();
+
     private final Set<String> wanted = new TreeSet<>();
     private final Set<String> acknowledged = new HashSet<>();
 
@@ -85,6 +92,20 @@ class PopModelTest {
         world = new PopWorld(directory, ROOMY);
         random = new Random(seed);
         ordered = seed % 3 == 0;
+        run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void keysKeepTheirOrderAndTheirLimit(long seed) throws IOException {
+        world = new PopWorld(directory, ROOMY);
+        random = new Random(seed);
+        keyLimit = seed % 3 == 0 ? 3 : 1;
+        world.group = world.group.withAttributes(Map.of(PopMode.MAX_INFLIGHT, Integer.toString(keyLimit)));
+        run();
+    }
+
+    private void run() throws IOException {
         for (int step = 0; step < STEPS; step++) {
             step();
             checkOffsets();
@@ -104,9 +125,12 @@ class PopModelTest {
         int dice = random.nextInt(200);
         if (dice < 25) {
             boolean matches = random.nextInt(4) > 0;
-            String id = world.send(random.nextInt(QUEUES), matches ? "Aa" : "BB");
+            String key = keyLimit == 0 ? "" : "k".repeat(random.nextInt(1 + random.nextInt(12)));
+            String id = world.send(
+                    TOPIC, random.nextInt(QUEUES), Map.of("TAGS", matches ? "Aa" : "BB", PopMode.ORDERING_KEY, key));
             if (matches) {
                 wanted.add(id);
+                byKey.computeIfAbsent(key, same -> new ArrayList<>()).add(id);
             }
         } else if (dice < 50) {
             pop(1 + random.nextInt(5), 1 + random.nextInt(3_000), random.nextInt(2) * 500L);
@@ -138,7 +162,7 @@ class PopModelTest {
         PopMessage request =
                 new PopMessage(GROUP, TOPIC, -1, max, invisibleMillis, waitMillis, 0, true, "TAG", "Aa", ordered, null);
         CompletableFuture<?> unused = world.service
-                .pop(request, max % 2 == 0 ? max : 0, new FakeConnection(1, world.clock), () -> true)
+                .pop(request, max % 2 == 0 ? max : 0, new FakeConnection(1, world.clock), () -> true, () -> null)
                 .thenAccept(popped -> {
                     Set<String> batch = new HashSet<>();
                     popped.deliveries()
@@ -164,6 +188,13 @@ class PopModelTest {
             String before = holding.queue.queueId() + "/" + offset;
             check(!wanted.contains(before) || isFinished(before) || batch.contains(before), "is out of order", holding);
         }
+        byKey.forEach((key, ids) -> {
+            long ahead = ids.stream()
+                    .limit(Math.max(0, ids.indexOf(holding.id)))
+                    .filter(id -> !isFinished(id))
+                    .count();
+            check(key.isEmpty() || ahead < keyLimit, "overtakes " + ahead + " messages of its key", holding);
+        });
         batch.add(holding.id);
         receipts.add(holding);
     }
@@ -217,7 +248,7 @@ class PopModelTest {
     private void drain() {
         world.settle();
         world.clock.jumpWallTo(world.clock.wallMillis() + 100_000);
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < 200; round++) {
             pop(32, 1_000, 0);
             world.settle();
             receipts.forEach(this::ack);
@@ -275,7 +306,8 @@ class PopModelTest {
                         group, TOPIC, -1, Math.min(max, 32), 1_000, waitMillis, 0, true, null, null, false, null),
                 max > 32 ? max : 0,
                 new FakeConnection(1, world.clock),
-                () -> true);
+                () -> true,
+                () -> null);
         world.settle();
         return result;
     }

@@ -2,6 +2,7 @@ package io.pharos.broker.pop.internal;
 
 import io.pharos.base.FileOps;
 import io.pharos.broker.MasterLog;
+import io.pharos.broker.client.FakeConnection;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.QueueBounds;
@@ -9,6 +10,9 @@ import io.pharos.broker.queue.internal.LocalQueues;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
@@ -53,6 +57,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     final List<GroupQueue> retryQueues = new ArrayList<>();
     final Offsets offsets;
     PopService service;
+    GroupConfig group = GroupConfig.of(GROUP);
 
     private final MessageStore store;
     private final MasterLog offsetLog;
@@ -138,17 +143,12 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     }
 
     String send(String topic, int queueId, String tag) {
+        return send(topic, queueId, Map.of("TAGS", tag));
+    }
+
+    String send(String topic, int queueId, Map<String, String> properties) {
         Message message = new Message(
-                topic,
-                queueId,
-                0,
-                0,
-                0,
-                HOST,
-                0,
-                0,
-                MessageProperties.format(Map.of("TAGS", tag)),
-                ByteBuffer.allocate(1));
+                topic, queueId, 0, 0, 0, HOST, 0, 0, MessageProperties.format(properties), ByteBuffer.allocate(1));
         return queueId + "/" + store.append(message, false).join().queueOffset();
     }
 
@@ -192,6 +192,52 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
         }
     }
 
+    /** An unordered pop by a client that has had the topic for some time, with an invisible time of 10 s. */
+    CompletableFuture<Popped> pop(String client, long ageMillis, int max, long waitMillis) {
+        CompletableFuture<Popped> result = service.pop(
+                new PopMessage(
+                        GROUP,
+                        TOPIC,
+                        -1,
+                        Math.min(max, 32),
+                        10_000,
+                        waitMillis,
+                        0,
+                        true,
+                        null,
+                        null,
+                        PopMode.ordersQueues(group),
+                        null),
+                max,
+                new FakeConnection(1, clock),
+                () -> true,
+                () -> new PopClient(client, ageMillis));
+        settle();
+        return result;
+    }
+
+    /** Acknowledges a whole pop, and returns the ids of its messages. */
+    List<String> ack(Popped popped) {
+        List<CompletableFuture<Void>> results = popped.deliveries().stream()
+                .map(one -> service.addAck(one.queue(), List.of(one.record().queueOffset()), popped.popTime()))
+                .toList();
+        service.flush();
+        settle();
+        results.forEach(CompletableFuture::join);
+        return idsOf(popped);
+    }
+
+    static List<String> idsOf(Popped popped) {
+        return popped.deliveries().stream().map(one -> idOf(one.record())).toList();
+    }
+
+    void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            timer.advance(Duration.ofSeconds(1));
+            settle();
+        }
+    }
+
     void runTask() {
         Runnable task = tasks.poll();
         if (task != null) {
@@ -221,6 +267,11 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
                         IntStream.range(0, QUEUES).mapToObj(id -> new GroupQueue(group, topic, id)),
                         retryQueues.stream())
                 .toList();
+    }
+
+    @Override
+    public GroupConfig settingsOf(String name) {
+        return group;
     }
 
     @Override

@@ -1,14 +1,47 @@
 package io.pharos.protocol.internal.pop;
 
+import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
-/** A pop with the id of its client, by which tools show who holds a message. Other brokers ignore the field. */
-public record NamedPop(Request pop, String clientId) implements Request {
+/**
+ * A pop or a notification request with the id of its client. Tools show by it who holds a message, and a group that broadcasts
+ * has an instance for each id. Other brokers ignore the fields.
+ *
+ * @param subscribedMillisAgo for how long the client has had the topic; 0 if it waits for this response before it counts as
+ *     subscribed
+ */
+public record NamedPop(Request pop, String clientId, long subscribedMillisAgo) implements Request {
+    /** How long a client that subscribes waits for the response at least. */
+    public static final long JOIN_MILLIS = 2_000;
+
+    /** The age of a subscription whose start is unknown. */
+    public static final long JUST_SUBSCRIBED = 1;
+
+    private static final String AGE_FIELD = "pharosSubscribedAgo";
     private static final String FIELD = "pharosClientId";
     private static final int MAX_ID_CHARS = 255;
+
+    public NamedPop(Request pop, String clientId) {
+        this(pop, clientId, JUST_SUBSCRIBED);
+    }
+
+    /** The age in the header of a pop. */
+    public static long subscribedMillisAgoOf(ExtFields request) {
+        String age = request.get(AGE_FIELD);
+        try {
+            return age == null ? JUST_SUBSCRIBED : Math.max(0, Long.parseLong(age));
+        } catch (NumberFormatException malformed) {
+            return JUST_SUBSCRIBED;
+        }
+    }
+
+    /** A receipt of a broadcast has its instance as its revive queue id, which clients return unchanged. 0 for another receipt. */
+    public static int instanceOf(int reviveQueueId) {
+        return reviveQueueId > PopReceipt.ORDERED ? reviveQueueId : 0;
+    }
 
     /** The id in the header of a pop, cut to a bounded length; null if it has none. */
     public static @Nullable String clientIdOf(ExtFields request) {
@@ -25,6 +58,9 @@ public record NamedPop(Request pop, String clientId) implements Request {
     public ExtFields toExt() {
         ExtFields.Builder all = ExtFields.builder();
         pop.toExt().forEach(all::put);
+        if (subscribedMillisAgo != JUST_SUBSCRIBED) {
+            all.put(AGE_FIELD, Long.toString(subscribedMillisAgo));
+        }
         return all.put(FIELD, clientId).build();
     }
 }

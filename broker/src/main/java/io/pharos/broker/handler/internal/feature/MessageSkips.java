@@ -220,7 +220,8 @@ record MessageSkips(
     }
 
     private void movePast(GroupQueue queue, long offset, boolean isPopped) {
-        if (isPopped) {
+        if (isPopped
+                || (pops.service().reports().isPassedOver(queue, offset) && !isPulled(queue.group(), queue.topic()))) {
             RepairFeature.await(pops.service().finish(queue, offset, offset + 1));
         } else if (offsets.find(queue.group(), queue.topic(), queue.queueId()).orElse(0) <= offset) {
             offsets.reset(queue.group(), queue.topic(), queue.queueId(), offset + 1);

@@ -21,6 +21,7 @@ import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetGroupLag.Queue;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.GetStalls.Stall;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
@@ -148,7 +149,7 @@ public final class StallsFeature implements Feature {
             lagging.put(key, tracker);
             GroupConfig config = repairs.groups().find(name);
             boolean isOrdered = pops
-                    ? config != null && config.consumeMessageOrderly()
+                    ? PopMode.ordersQueues(config)
                     : repairs.clients().locks().isAnyHeld(name);
             tracker.scan(now, new Mode(pops, isOrdered), owed).stream()
                     .limit(MAX_STALLS_PER_GROUP)

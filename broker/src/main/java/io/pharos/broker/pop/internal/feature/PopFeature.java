@@ -98,6 +98,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
     private final PopHandlers handlers;
     private final PopConsumers consumers = new PopConsumers();
     private final UnorderedReads unordered;
+    private final PopModes popModes;
     private final RetryRoutes retryRoutes;
     private final ExtensionPoint<LiteReceipts> lite = new ExtensionPoint<>(LiteReceipts.class);
     private final ExtensionPoint<PopListener> listeners = new ExtensionPoint<>(PopListener.class);
@@ -134,6 +135,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
 
         this.cluster = cluster;
         this.threads = threads;
+        popModes = new PopModes(storage.state(), topics, clients.registry(), context.clock());
         long heap = context.memory().heapBytes();
         PopService.Limits limits = new PopService.Limits(
                 heap / HEAP_PER_LEASE, (int) (heap / HEAP_PER_QUEUE), (int) (heap / HEAP_PER_POLL), context.memory());
@@ -152,7 +154,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
                         limits,
                         context.logLimiter()));
         unordered = new UnorderedReads(topics::find, groups::find, context.clock(), context.logLimiter());
-        handlers = new PopHandlers(service, statistics, context.guard(), lite, consumers, unordered);
+        handlers = new PopHandlers(service, statistics, context.guard(), lite, consumers, unordered, popModes);
         retryRoutes = new RetryRoutes(topics, groups, threads.creating, context.clock());
         modes = new RequestModes(
                 config.get().configFolder().resolve("messageRequestMode.json"), FileOps.system(), storage.state());
@@ -165,6 +167,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
         broker.masterService(service);
 
         enterRequests(broker);
+        popModes.enter(broker, service, threads.reading);
         new PopReports(clients.registry(), consumers, service.reports(), unordered).enter(broker);
 
         // A group may move between pull and pop, so the earlier features ask pop about it.
@@ -399,6 +402,16 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
     @Override
     public @Nullable GroupConfig settingsOf(String group) {
         return groups.find(group);
+    }
+
+    @Override
+    public void checkKeysApply(GroupConfig group, String topic) {
+        popModes.checkKeysApply(group, topic);
+    }
+
+    @Override
+    public void requireLevel() {
+        popModes.requireLevel();
     }
 
     @Override

@@ -1,0 +1,107 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.broker.pop.internal.keys.KeyTurns;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/**
+ * The keys of a group's unfinished messages in a topic, as far as they have been read. A master derives it from the queues
+ * and the pop state, and builds a new one when the group's queues, cursors or attributes are replaced. Thread-safe.
+ */
+final class KeyIndex {
+    private static final int BYTES_PER_QUEUE = 200;
+
+    final KeyRule rule;
+    final KeyTurns turns;
+    final List<KeyQueue> queues;
+    private final long seed;
+
+    private volatile Runnable wakeUp = () -> {};
+    private volatile long usedNanos;
+    private volatile boolean full;
+    private volatile boolean outdated;
+    private long countedBytes;
+    private boolean closed;
+
+    KeyIndex(KeyRule rule, List<GroupQueue> names, List<PopQueue> states, long seed) {
+        this.rule = rule;
+        this.seed = seed;
+        turns = new KeyTurns(rule.limit());
+        queues = IntStream.range(0, names.size())
+                .mapToObj(i -> new KeyQueue(names.get(i), states.get(i), i, rule, seed))
+                .toList();
+        queues.forEach(queue -> queue.state.onAcknowledged(offset -> {
+            if (turns.finish(queue.message(offset)) || full) {
+                wakeUp();
+            }
+        }));
+    }
+
+    /** A poller uses it, and wants to know when a message may have become available. */
+    void usedBy(Runnable poller, long nowNanos) {
+        wakeUp = poller;
+        usedNanos = nowNanos;
+    }
+
+    long usedNanos() {
+        return usedNanos;
+    }
+
+    void wakeUp() {
+        wakeUp.run();
+    }
+
+    boolean isCurrent(PopState state) {
+        for (KeyQueue queue : queues) {
+            if (!queue.state.equals(state.find(queue.name))) {
+                return false;
+            }
+        }
+        return !outdated;
+    }
+
+    /** It has left out messages that the pop state still has. */
+    void markOutdated() {
+        outdated = true;
+        wakeUp();
+    }
+
+    /** Whether further messages cannot be read for lack of memory. */
+    boolean isFull() {
+        return full;
+    }
+
+    void setFull(boolean value) {
+        full = value;
+    }
+
+    long hash(String key) {
+        return KeyRule.hash(key, seed);
+    }
+
+    /** The expired leases of a queue that have their key's turn. */
+    PopQueue.Offer offerDue(KeyQueue queue, long nowMillis, int max) {
+        return queue.state.offerDue(nowMillis, max, offset -> turns.keyOf(queue.message(offset)) != 0);
+    }
+
+    /** Updates its part of a total, and returns that part. */
+    synchronized long countBytes(AtomicLong total) {
+        long bytes = closed
+                ? 0
+                : turns.bytes()
+                        + queues.stream()
+                                .mapToLong(queue -> BYTES_PER_QUEUE + queue.heapBytes())
+                                .sum();
+        total.addAndGet(bytes - countedBytes);
+        countedBytes = bytes;
+        return bytes;
+    }
+
+    /** It must be closed before another index watches its queues. */
+    synchronized void close(AtomicLong total) {
+        closed = true;
+        countBytes(total);
+        queues.forEach(queue -> queue.state.onAcknowledged(null));
+    }
+}

@@ -1,0 +1,110 @@
+package io.pharos.broker.pop.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.ConsumerGroup;
+import io.pharos.broker.client.Member;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.group.internal.GroupCheck;
+import io.pharos.broker.pop.internal.KeyReports;
+import io.pharos.broker.pop.internal.PopClient;
+import io.pharos.broker.pop.internal.PopService;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pop.GetBlockedKeys;
+import io.pharos.protocol.internal.pop.NamedPop;
+import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.Handler;
+import io.pharos.store.StoreRefused;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the attributes of {@link PopMode} to the broker: their checks, their report and their metrics. Thread-safe. */
+record PopModes(StateLog log, Topics topics, Clients clients, Clock clock) implements PopClient.Members {
+    void enter(Contributions broker, PopService service, Executor disk) {
+        broker.extend(GroupCheck.class, (before, after) -> check(after, service));
+        KeyReports reports = service.keyReports();
+        // A key is part of a message, so it takes the same right to the topic as a query of messages.
+        broker.requests(query(GetBlockedKeys.SPEC).on(GetBlockedKeys::group, GetBlockedKeys::topic))
+                .on(
+                        disk,
+                        GetBlockedKeys.SPEC,
+                        Handler.answering((request, exchange) ->
+                                Reply.ok(reports.describe(request).encode())));
+        broker.metrics(metrics -> {
+            metrics.server()
+                    .gauge(
+                            "pharos_key_waiting_messages",
+                            "Messages that are known to wait for their key's turn.",
+                            reports::waitingMessages);
+            metrics.server()
+                    .gauge(
+                            "pharos_key_full_indexes",
+                            "Subscriptions in which keys wait for others, for lack of memory.",
+                            reports::fullIndexes);
+            metrics.server()
+                    .gauge(
+                            "pharos_broadcast_instances",
+                            "Subscriptions of clients that receive a broadcast by pop.",
+                            reports::broadcastInstances);
+        });
+    }
+
+    private void check(GroupConfig group, PopService service) {
+        PopMode mode = PopMode.of(group);
+        if (mode.hasKeys()) {
+            topics.all().keySet().stream()
+                    .filter(topic -> service.isPopping(group.name(), topic))
+                    .forEach(topic -> checkKeysApply(group, topic));
+        }
+        if (mode.hasKeys() || mode.broadcast()) {
+            requireLevel();
+        }
+    }
+
+    /** An older replica would ignore the attributes once it is the master. */
+    void requireLevel() {
+        try {
+            log.requireLevel(PopMode.FEATURE_LEVEL);
+        } catch (StoreRefused refused) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR,
+                    PopMode.MAX_INFLIGHT + " and " + PopMode.BROADCAST + " cannot be used: " + refused.getMessage());
+        }
+    }
+
+    void checkKeysApply(GroupConfig group, String name) {
+        TopicConfig topic = topics.find(name);
+        if (topic != null && Priorities.isPriorityTopic(topic) && Priorities.factorOf(group) > 0) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group[" + group.name() + "] cannot follow both " + PopMode.MAX_INFLIGHT
+                            + " and the priorities of topic[" + name + "]; give it " + Priorities.FACTOR_ATTRIBUTE
+                            + "=0 to ignore the priorities, or use another group");
+        }
+    }
+
+    /** Apache RocketMQ's push consumer in pop mode. */
+    @Override
+    public @Nullable PopClient find(String group, Connection connection) {
+        ConsumerGroup online = clients.group(group);
+        for (Member member : online == null ? List.<Member>of() : online.members()) {
+            if (member.connection().id() == connection.id()) {
+                return new PopClient(
+                        member.clientId(),
+                        Math.max(NamedPop.JUST_SUBSCRIBED, clock.wallMillis() - member.subscribedMillis()));
+            }
+        }
+        return null;
+    }
+}
