@@ -17,11 +17,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 
 /** Sends a client's request to this broker in process, or forwards it to the master of another broker group. Thread-safe. */
 final class Brokers {
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(3);
 
+    private static final int MAX_LARGE_POPS = 16;
+
+    private final Semaphore largePops = new Semaphore(MAX_LARGE_POPS);
     private final BrokerCore core;
     private final String ownName;
     private final RecentRoutes recentRoutes;
@@ -41,6 +45,11 @@ final class Brokers {
     /** Whether clients use one address for all brokers, so that any call may arrive here. */
     boolean isProxy() {
         return core.config().get(BrokerKeys.GRPC_ROUTE_MODE).equals("PROXY");
+    }
+
+    /** A pop above the ordinary limit holds a permit until {@link CallMemory} counts its messages. */
+    Semaphore largePops() {
+        return largePops;
     }
 
     String ownName() {

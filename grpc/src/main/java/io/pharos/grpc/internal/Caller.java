@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** The client of one call, as the broker sees it. It is open until the call is cancelled. Thread-safe. */
@@ -99,6 +100,15 @@ final class Caller implements VerifiedConnection {
     @Override
     public @Nullable Credential credential() {
         return credential;
+    }
+
+    @Override
+    public void afterPendingRequests(Runnable task) {
+        try {
+            connection.eventLoop().execute(task);
+        } catch (RejectedExecutionException stopped) {
+            task.run();
+        }
     }
 
     String clientId() {

@@ -2,6 +2,7 @@ package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
@@ -308,7 +309,7 @@ final class ClientSession implements VerifiedConnection {
         return send(TelemetryCommand.newBuilder()
                 .setRecoverOrphanedTransactionCommand(RecoverOrphanedTransactionCommand.newBuilder()
                         .setMessage(OutgoingMessages.of(
-                                half, Resource.newBuilder().setName(topic).build()))
+                                half, Resource.newBuilder().setName(topic).build(), DigestType.MD5))
                         .setTransactionId(transaction.text(topic))));
     }
 
@@ -327,7 +328,9 @@ final class ClientSession implements VerifiedConnection {
         if (request instanceof ConsumeMessageDirectly direct) {
             MessageRecord record = Records.of(direct.body()).get(0);
             Resource topic = Resource.newBuilder().setName(record.topic()).build();
-            command.getVerifyMessageCommandBuilder().setNonce(nonce).setMessage(OutgoingMessages.of(record, topic));
+            command.getVerifyMessageCommandBuilder()
+                    .setNonce(nonce)
+                    .setMessage(OutgoingMessages.of(record, topic, DigestType.MD5));
             return ask(nonce, command, timeout).thenApply(response -> consumeResult(response.getStatus()));
         }
         return CompletableFuture.failedFuture(

@@ -47,7 +47,10 @@ final class ClientSettings {
                 GroupConfig group = Objects.requireNonNullElseGet(core.group(name), () -> GroupConfig.of(name));
                 settings.getSubscriptionBuilder()
                         .setFifo(PopMode.ordersQueues(group))
-                        .setReceiveBatchSize(PopMessage.MAX_MESSAGES)
+                        .setReceiveBatchSize(
+                                Sdk.of(sent.getUserAgent()).pausesWhenCacheIsFull()
+                                        ? PushWindow.BATCH_SIZE
+                                        : PopMessage.MAX_MESSAGES)
                         .setLongPollingTimeout(Resources.duration(LONG_POLL_MILLIS));
                 completeLite(settings, group);
                 settings.setBackoffPolicy(RetryPolicies.of(group, Sdk.of(sent.getUserAgent()))

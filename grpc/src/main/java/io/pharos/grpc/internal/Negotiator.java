@@ -72,6 +72,8 @@ final class Negotiator implements InternalProtocolNegotiator.ProtocolNegotiator 
             Attributes attributes = Attributes.newBuilder()
                     .set(PeerConnection.KEY, new PeerConnection(Objects.requireNonNull(peer)))
                     .build();
+            ctx.channel().config().setAllocator(new FrameAllocator(ctx.alloc()));
+            ctx.pipeline().addBefore(ctx.name(), null, new WriteCoalescer());
             ctx.pipeline().addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(http2));
             ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
                     InternalProtocolNegotiationEvent.getDefault(), attributes));

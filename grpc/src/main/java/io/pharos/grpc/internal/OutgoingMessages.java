@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /** Converts stored records into the API's messages. */
 final class OutgoingMessages {
@@ -38,7 +39,7 @@ final class OutgoingMessages {
     }
 
     /** The message owns its bytes. */
-    static Message.Builder of(MessageRecord record, Resource topic) {
+    static Message.Builder of(MessageRecord record, Resource topic, DigestType digest) {
         Message.Builder message = Message.newBuilder().setTopic(topic);
         SystemProperties.Builder system = message.getSystemPropertiesBuilder()
                 .setMessageType(MessageType.NORMAL)
@@ -67,7 +68,7 @@ final class OutgoingMessages {
                     .setTopic(properties.getOrDefault(MessageProperties.RETRY_TOPIC, ""))
                     .setMessageId(system.getMessageId());
         }
-        setBody(message, record);
+        setBody(message, record, digest);
         return message;
     }
 
@@ -101,8 +102,8 @@ final class OutgoingMessages {
         }
     }
 
-    /** Clients agree neither on compression formats nor on the text of a CRC32, so bodies are inflated and use MD5. */
-    private static void setBody(Message.Builder message, MessageRecord record) {
+    /** Clients do not agree on compression formats, so bodies are inflated. */
+    private static void setBody(Message.Builder message, MessageRecord record, DigestType digest) {
         byte[] body = Json.bytes(record.body());
         Encoding encoding = Encoding.IDENTITY;
         if (isCompressed(record)) {
@@ -117,7 +118,17 @@ final class OutgoingMessages {
         message.setBody(bytes)
                 .getSystemPropertiesBuilder()
                 .setBodyEncoding(encoding)
-                .setBodyDigest(Digest.newBuilder().setType(DigestType.MD5).setChecksum(md5(body)));
+                .setBodyDigest(Digest.newBuilder()
+                        .setType(digest)
+                        .setChecksum(digest == DigestType.CRC32 ? crc32(body) : md5(body)));
+    }
+
+    /** Without leading zeros. */
+    private static String crc32(byte[] body) {
+        CRC32 crc = new CRC32();
+        crc.update(body);
+        int value = (int) crc.getValue();
+        return HEX.toHexDigits(value).substring(Integer.numberOfLeadingZeros(value | 1) / 4);
     }
 
     private static String md5(byte[] body) {

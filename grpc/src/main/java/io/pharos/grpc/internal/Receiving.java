@@ -1,6 +1,7 @@
 package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.FilterType;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.ReceiveMessageRequest;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** ReceiveMessage. Thread-safe. */
@@ -33,7 +33,7 @@ final class Receiving {
     /** Kept free of the call's deadline, for the response. */
     private static final long RESPONSE_MILLIS = 1_000;
 
-    /** The most body bytes of a response, except that its first message may have any size. */
+    /** The most bytes of a response, except that its first message may have any size. */
     private static final long MAX_RESPONSE_BYTES = 8 << 20;
 
     /**
@@ -86,9 +86,13 @@ final class Receiving {
                 renewals == null || attemptId == null || !repeatsAttempts ? null : renewals.brokerOf(attemptId),
                 waitMillis,
                 topicsHeldUp(request, pops),
-                late -> new Delivery(request, caller, late.reply(), late.receiptOf()).finish(0));
-        return receives.receive(pops, options).thenCompose(found -> {
-            Delivery delivery = new Delivery(request, caller, found.reply(), found.receiptOf());
+                late -> new Delivery(request, caller, late).finish(0));
+        CompletableFuture<TopicPops.Found> popped =
+                renewals == null || repeatsAttempts || !caller.sdk().pausesWhenCacheIsFull()
+                        ? receives.receive(pops, options)
+                        : receiveInWindow(pops, options, renewals);
+        return popped.thenCompose(found -> {
+            Delivery delivery = new Delivery(request, caller, found);
             Executor executor = delivery.records.stream().anyMatch(OutgoingMessages::isCompressed)
                     ? inflating
                     : caller.connection().eventLoop();
@@ -96,6 +100,17 @@ final class Receiving {
                     .thenApplyAsync(same -> same.convert(memory, renewals, attemptId), executor)
                     .whenComplete((messages, failure) -> delivery.finish(messages == null ? 0 : messages.size()));
         });
+    }
+
+    private CompletableFuture<TopicPops.Found> receiveInWindow(
+            TopicPops pops, TopicReceives.Options options, Renewals renewals) {
+        TopicPops granted = pops.withBatchSize(renewals.window().grant(pops.batchSize()));
+        CompletableFuture<Void> room = renewals.window().awaitRoom(pops.batchSize(), renewals.size(), core.timer());
+        return room.isDone()
+                ? receives.receive(granted, options)
+                : room.thenComposeAsync(
+                        free -> receives.receive(granted, options),
+                        pops.caller().connection().eventLoop());
     }
 
     /** The client's other topics, if it cannot receive from them while this receive waits. */
@@ -149,10 +164,12 @@ final class Receiving {
                 ordered,
                 request.getAttemptId().isEmpty() ? null : request.getAttemptId());
         if (!isLite) {
+            // A repeated ordered attempt gets its messages as retries, which have the ordinary limit.
             return new TopicPops(
                     brokers,
                     caller,
                     terms,
+                    ordered ? maxMessages : request.getBatchSize(),
                     null,
                     PopMode.of(config).broadcast() ? sessions.of(caller).topics() : null);
         }
@@ -187,17 +204,16 @@ final class Receiving {
         private final ReceiveMessageRequest request;
         private final Caller caller;
         private final Reply reply;
+        private final Runnable release;
         private final List<MessageRecord> records;
         private final List<Handles.Receipt> receipts;
 
         /** Whether the first message is large or cannot be converted, so that its delivery counts in any case. */
         private boolean firstCounts;
 
-        Delivery(
-                ReceiveMessageRequest request,
-                Caller caller,
-                Reply popped,
-                Function<MessageRecord, Handles.Receipt> receiptOf) {
+        Delivery(ReceiveMessageRequest request, Caller caller, TopicPops.Found found) {
+            Reply popped = found.reply();
+            release = found.release();
             this.request = request;
             this.caller = caller;
             LentBody lent = popped.lent();
@@ -208,18 +224,19 @@ final class Receiving {
             reply = whole ? popped : popped.owned();
             records = (whole && lent != null ? lent.parts() : List.of(reply.body()))
                     .stream().flatMap(part -> Records.of(part).stream()).toList();
-            receipts = records.stream().map(receiptOf).toList();
+            receipts = records.stream().map(found.receiptOf()).toList();
         }
 
         /** The first messages, as far as the client still waits and reads. */
         List<Message> convert(CallMemory memory, @Nullable Renewals renewals, @Nullable String attemptId) {
             List<Message> messages = new ArrayList<>(records.size());
             Resource topic = Resources.repeatable(request.getMessageQueue().getTopic());
+            DigestType digest = caller.sdk().bodyDigest();
             long room = Math.min(memory.room(), MAX_RESPONSE_BYTES);
             for (int i = 0; i < records.size() && room > 0 && caller.isOpen(); i++) {
                 Message.Builder message;
                 try {
-                    message = OutgoingMessages.of(records.get(i), topic);
+                    message = OutgoingMessages.of(records.get(i), topic, digest);
                 } catch (RuntimeException unconvertible) {
                     if (i > 0) {
                         break;
@@ -244,8 +261,8 @@ final class Receiving {
                 if (renewals != null) {
                     renewals.add(handle, receipts.get(i), attemptId, firstCounts);
                 }
-                room -= message.getBody().size();
                 messages.add(message.build());
+                room -= messages.get(i).getSerializedSize();
                 traces.received(caller, receipts.get(i), messages.get(i));
             }
             return messages;
@@ -253,6 +270,7 @@ final class Receiving {
 
         /** Gives back the messages after those that were delivered. */
         void finish(int delivered) {
+            release.run();
             LentBody lent = reply.lent();
             if (lent != null) {
                 lent.release();

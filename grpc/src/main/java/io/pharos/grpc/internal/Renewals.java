@@ -26,6 +26,7 @@ final class Renewals {
     private static final long RELEASE_MILLIS = 1_000;
 
     private final Map<String, Held> held = new ConcurrentHashMap<>();
+    private final PushWindow window = new PushWindow();
     private final AtomicInteger total;
     private final Clock clock;
     private final BiFunction<Handles.Receipt, RenewLease, CompletableFuture<Reply>> broker;
@@ -61,6 +62,10 @@ final class Renewals {
         this.total = total;
         this.clock = clock;
         this.broker = broker;
+    }
+
+    PushWindow window() {
+        return window;
     }
 
     int size() {
@@ -102,6 +107,7 @@ final class Renewals {
         boolean removed = held.remove(handle) != null;
         if (removed) {
             total.decrementAndGet();
+            window.finished();
         }
         return removed;
     }

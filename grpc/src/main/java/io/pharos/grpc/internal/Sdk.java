@@ -1,5 +1,6 @@
 package io.pharos.grpc.internal;
 
+import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.UA;
 import java.util.Arrays;
@@ -74,6 +75,19 @@ record Sdk(Language language, String version) {
         return language == bug.language
                 && (bug.lastVersion.equals(ALL_VERSIONS)
                         || (!version.isEmpty() && Arrays.compare(numbers(version), numbers(bug.lastVersion)) <= 0));
+    }
+
+    /** Whether its push consumer asks for the free part of its cache, and pauses for a second when a response fills that. */
+    boolean pausesWhenCacheIsFull() {
+        return switch (language) {
+            case JAVA, GOLANG, PYTHON, NODE_JS, DOT_NET -> true;
+            default -> false;
+        };
+    }
+
+    /** A CRC32 is far cheaper, but the other SDKs, and even the versions of Go's, disagree on its text. */
+    DigestType bodyDigest() {
+        return language == Language.JAVA ? DigestType.CRC32 : DigestType.MD5;
     }
 
     private static int[] numbers(String version) {

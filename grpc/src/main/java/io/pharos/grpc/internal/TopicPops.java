@@ -12,6 +12,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.pop.NamedPop;
+import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.message.MessageRecord;
 import java.time.Duration;
 import java.util.Objects;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * nothing is leased to a receive that another broker group has served meanwhile.
  *
  * @param terms has no poll time
+ * @param batchSize the most messages of a pop, which may exceed the limit of {@code terms}
  * @param lite replaces {@code terms} for a lite group; null for another
  * @param broadcast the client's topics if its group broadcasts; null for another
  */
@@ -31,6 +33,7 @@ record TopicPops(
         Brokers brokers,
         Caller caller,
         PopMessage terms,
+        int batchSize,
         @Nullable PopLiteMessage lite,
         @Nullable ConsumedTopics broadcast)
         implements TopicWatch.Notifier {
@@ -38,8 +41,8 @@ record TopicPops(
     /** Messages can be given back only if their response is read, also after their receive has gone on without it. */
     private static final long LATE_RESPONSE_MILLIS = 30_000;
 
-    /** The response of the broker group that had messages. */
-    record Found(Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining) {}
+    /** The response of the broker group that had messages. {@code release} must run once they are converted or given back. */
+    record Found(Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining, Runnable release) {}
 
     static TopicPops ofLiteGroup(Brokers brokers, Caller caller, PopMessage terms, int maxPerName) {
         String filter = Objects.requireNonNullElse(terms.expression(), "").strip();
@@ -59,14 +62,32 @@ record TopicPops(
                 terms.bornMillis(),
                 terms.attemptId(),
                 false);
-        return new TopicPops(brokers, caller, terms, lite, null);
+        return new TopicPops(brokers, caller, terms, terms.maxMessages(), lite, null);
     }
 
     /** The same client's requests for another of its topics. */
     TopicPops withSubscription(String topic, String expressionType, String expression) {
         PopMessage other = new PopMessage(
                 terms.group(), topic, -1, 1, 0, 0, 0, false, expressionType, expression, terms.ordered(), null);
-        return new TopicPops(brokers, caller, other, null, broadcast);
+        return new TopicPops(brokers, caller, other, 1, null, broadcast);
+    }
+
+    /** The same requests with a lower limit. Not for a lite group. */
+    TopicPops withBatchSize(int size) {
+        PopMessage fewer = new PopMessage(
+                terms.group(),
+                terms.topic(),
+                terms.queueId(),
+                Math.min(size, terms.maxMessages()),
+                terms.invisibleMillis(),
+                terms.pollMillis(),
+                terms.bornMillis(),
+                terms.fromOldest(),
+                terms.expressionType(),
+                terms.expression(),
+                terms.ordered(),
+                terms.attemptId());
+        return new TopicPops(brokers, caller, fewer, size, null, broadcast);
     }
 
     TopicWatches.Key key() {
@@ -86,23 +107,41 @@ record TopicPops(
     CompletableFuture<Found> pop(String brokerName) {
         if (lite != null) {
             return call(caller, brokerName, lite, LATE_RESPONSE_MILLIS)
-                    .thenApply(reply -> new Found(reply, record -> liteReceipt(reply, record, brokerName), 0));
+                    .thenApply(
+                            reply -> new Found(reply, record -> liteReceipt(reply, record, brokerName), 0, () -> {}));
         }
-        return call(caller, brokerName, named(terms), LATE_RESPONSE_MILLIS).thenApply(reply -> {
-            PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
-            return new Found(
-                    reply,
-                    record -> new Handles.Receipt(
-                            terms.group(), terms.topic(), answer.receipt(record, brokerName), record.physicalOffset()),
-                    answer.remaining());
-        });
+        boolean isLarge = batchSize > terms.maxMessages() && brokers.largePops().tryAcquire();
+        Runnable release = isLarge ? brokers.largePops()::release : () -> {};
+        return call(caller, brokerName, named(terms, isLarge ? batchSize : 0), LATE_RESPONSE_MILLIS)
+                .thenApply(reply -> {
+                    PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
+                    return new Found(
+                            reply,
+                            record -> new Handles.Receipt(
+                                    terms.group(),
+                                    terms.topic(),
+                                    BulkPop.receipt(answer, record, brokerName),
+                                    record.physicalOffset()),
+                            answer.remaining(),
+                            release);
+                })
+                .whenComplete((found, failure) -> {
+                    if (found == null) {
+                        release.run();
+                    }
+                });
     }
 
     private Request named(Request request) {
+        return named(request, 0);
+    }
+
+    private Request named(Request request, int size) {
         return new NamedPop(
                 request,
                 caller.clientId(),
-                broadcast == null ? NamedPop.JUST_SUBSCRIBED : broadcast.ageMillis(terms.topic()));
+                broadcast == null ? NamedPop.JUST_SUBSCRIBED : broadcast.ageMillis(terms.topic()),
+                size);
     }
 
     private Handles.Receipt liteReceipt(Reply reply, MessageRecord record, String brokerName) {

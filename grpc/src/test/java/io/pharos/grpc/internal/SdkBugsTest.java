@@ -14,9 +14,12 @@ import static io.pharos.grpc.internal.GrpcRig.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import apache.rocketmq.v2.AckMessageResultEntry;
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Digest;
+import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.Message;
@@ -72,6 +75,75 @@ class SdkBugsTest {
 
     private static ReceiveMessageRequest.Builder push(long waitMillis) {
         return receiveRequest(0, waitMillis).setAutoRenew(true);
+    }
+
+    private static void sendMany(Channel client, int count) {
+        IntStream.range(0, count).forEach(i -> assertStatus(send(client, message("m" + i)), Code.OK, ""));
+    }
+
+    private static String[] handles(Received received) {
+        return received.messages().stream()
+                .map(message -> message.getSystemProperties().getReceiptHandle())
+                .toArray(String[]::new);
+    }
+
+    @Test
+    void responsesToAPushConsumerGrowWithItsRateAndNeverFillItsCache() {
+        Channel client = connect("go", "GO");
+        sendMany(client, 120);
+
+        Received first = receive(client, push(LONG).setBatchSize(256));
+        assertThat(first.messages()).hasSize(32);
+        assertStatus(ack(client, handles(first)).getStatus(), Code.OK, "");
+
+        assertThat(receive(client, push(LONG).setBatchSize(256)).messages()).hasSize(64);
+        assertThat(receive(client, push(LONG).setBatchSize(10)).messages()).hasSize(9);
+    }
+
+    @Test
+    void simpleConsumerGetsItsWholeBatchAndEachAcknowledgementHasItsOwnResult() {
+        Channel client = connect("java", "JAVA");
+        // Neither empty nor served receives may use up the permits for large ones.
+        for (int i = 0; i < 20; i++) {
+            assertThat(receive(client, receiveRequest(LONG, 0)).messages()).isEmpty();
+            sendMany(client, 1);
+            assertStatus(
+                    ack(client, receive(client, receiveRequest(LONG, 0)).handle())
+                            .getStatus(),
+                    Code.OK,
+                    "");
+        }
+        sendMany(client, 101);
+        String expired =
+                receive(client, receiveRequest(60_000, 0).setBatchSize(1)).handle();
+        String[] handles = handles(receive(client, receiveRequest(LONG, 0).setBatchSize(Integer.MAX_VALUE)));
+        assertThat(handles).hasSize(100).doesNotHaveDuplicates();
+        clock.skip(61_000);
+
+        handles[50] = expired;
+        assertThat(ack(client, handles).getEntriesList())
+                .filteredOn(entry -> entry.getStatus().getCode() != Code.OK)
+                .map(AckMessageResultEntry::getReceiptHandle)
+                .containsExactly(expired);
+
+        clock.skip(LONG);
+        assertThat(receive(client, receiveRequest(LONG, 0)).messages()).hasSize(2);
+    }
+
+    /** The CRC32 of this body starts with a zero. */
+    @ParameterizedTest
+    @CsvSource({"JAVA, CRC32, 6B9DF6F", "GO, MD5, 4A8A08F09D37B73795649038408B5F33"})
+    void digestHasTheTextThatTheSdkComputes(String language, DigestType type, String checksum) {
+        Channel client = connect("client", language);
+        assertStatus(send(client, message("c")), Code.OK, "");
+
+        assertThat(receive(client, push(LONG))
+                        .messages()
+                        .get(0)
+                        .getSystemProperties()
+                        .getBodyDigest())
+                .isEqualTo(
+                        Digest.newBuilder().setType(type).setChecksum(checksum).build());
     }
 
     private void sendOrdered(Channel client, int count) {

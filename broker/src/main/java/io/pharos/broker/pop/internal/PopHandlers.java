@@ -28,6 +28,7 @@ import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,7 +68,7 @@ public final class PopHandlers {
     /** {@code disk} runs peeks. */
     public void enter(RequestTable.Builder table, Executor disk) {
         table.onEventLoop(PopMessage.SPEC, this::pop)
-                .onEventLoop(AckMessage.SPEC, (request, exchange) -> ack(request))
+                .onEventLoop(AckMessage.SPEC, (request, exchange) -> ack(request, exchange))
                 .onEventLoop(BatchAck.SPEC, (request, exchange) -> ack(request))
                 .onEventLoop(ChangeInvisibleTime.SPEC, (request, exchange) -> change(request, exchange))
                 .onEventLoop(PopNotification.SPEC, this::awaitMessages)
@@ -82,7 +83,9 @@ public final class PopHandlers {
         BooleanSupplier allowed = watchRights(exchange, request.group(), request.topic());
         int bulkMessages = BulkPop.maxMessagesOf(exchange.command().ext());
         boolean isBulk = bulkMessages > 0;
-        int granted = isBulk && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : bulkMessages;
+        int wanted =
+                isBulk ? bulkMessages : NamedPop.batchSizeOf(exchange.command().ext());
+        int granted = wanted > 0 && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : wanted;
         CompletableFuture<Popped> result = service.pop(
                 request, granted, exchange.connection(), allowed, () -> clientOf(request.group(), exchange));
         if (isBulk) {
@@ -179,9 +182,19 @@ public final class PopHandlers {
                 ResponseCode.SUCCESS, "FOUND", header, Command.NO_BODY, new LentBody(popped.body(), popped::release));
     }
 
-    private CompletionStage<Reply> ack(AckMessage request) {
+    private CompletionStage<Reply> ack(AckMessage request, Exchange exchange) {
         if (request.liteTopic() != null) {
             return lite.all().get(0).ack(request).thenApply(done -> Reply.OK);
+        }
+        if (exchange.connection() instanceof VerifiedConnection frontEnd) {
+            // A gRPC client has a call for each message. The calls of one read share a record, without a change of
+            // threads.
+            CompletableFuture<Void> added = service.addAck(
+                    queueOf(request),
+                    List.of(request.offset()),
+                    request.receipt().popTime());
+            frontEnd.afterPendingRequests(service::flush);
+            return added.thenApply(done -> Reply.OK);
         }
         return service.ack(
                         queueOf(request),

@@ -1,9 +1,12 @@
 package io.pharos.protocol.internal.pop;
 
+import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.pull.BulkPop;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subscribedMillisAgo for how long the client has had the topic; 0 if it waits for this response before it counts as
  *     subscribed
+ * @param batchSize raises the limit of a gRPC receive as a {@link BulkPop} does, without its other effects; 0 for none
  */
-public record NamedPop(Request pop, String clientId, long subscribedMillisAgo) implements Request {
+public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, int batchSize) implements Request {
     /** How long a client that subscribes waits for the response at least. */
     public static final long JOIN_MILLIS = 2_000;
 
@@ -21,11 +25,23 @@ public record NamedPop(Request pop, String clientId, long subscribedMillisAgo) i
     public static final long JUST_SUBSCRIBED = 1;
 
     private static final String AGE_FIELD = "pharosSubscribedAgo";
+    private static final String BATCH_SIZE_FIELD = "pharosBatchSize";
     private static final String FIELD = "pharosClientId";
     private static final int MAX_ID_CHARS = 255;
 
     public NamedPop(Request pop, String clientId) {
         this(pop, clientId, JUST_SUBSCRIBED);
+    }
+
+    public NamedPop(Request pop, String clientId, long subscribedMillisAgo) {
+        this(pop, clientId, subscribedMillisAgo, 0);
+    }
+
+    /** The batch size in the header of a pop; 0 if it has none. */
+    public static int batchSizeOf(ExtFields request) {
+        Long size =
+                new FieldReader(PopMessage.SPEC.name(), request).optionalNumber(BATCH_SIZE_FIELD, 1, Integer.MAX_VALUE);
+        return size == null ? 0 : (int) Math.min(size, BulkPop.MAX_MESSAGES);
     }
 
     /** The age in the header of a pop. */
@@ -60,6 +76,9 @@ public record NamedPop(Request pop, String clientId, long subscribedMillisAgo) i
         pop.toExt().forEach(all::put);
         if (subscribedMillisAgo != JUST_SUBSCRIBED) {
             all.put(AGE_FIELD, Long.toString(subscribedMillisAgo));
+        }
+        if (batchSize > 0) {
+            all.put(BATCH_SIZE_FIELD, batchSize);
         }
         return all.put(FIELD, clientId).build();
     }

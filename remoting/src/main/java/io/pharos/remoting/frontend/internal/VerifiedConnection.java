@@ -16,6 +16,11 @@ public interface VerifiedConnection extends Connection {
     @Nullable
     Credential credential();
 
+    /** Runs a task after the requests that have arrived together with the current one, so that they can share its work. */
+    default void afterPendingRequests(Runnable task) {
+        task.run();
+    }
+
     /** The request as another server must receive it. */
     default Request sign(Request request) {
         Credential signer = credential();
