@@ -9,6 +9,7 @@ import io.pharos.bench.deferred.DeferredBenchmark;
 import io.pharos.bench.developer.DeveloperBenchmark;
 import io.pharos.bench.nameserver.NameServerBenchmark;
 import io.pharos.bench.pop.PopBenchmark;
+import io.pharos.bench.queue.GrpcBenchmark;
 import io.pharos.bench.queue.QueueBenchmark;
 import io.pharos.bench.replication.ReplicationBenchmark;
 import io.pharos.bench.spring.SpringBenchmark;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {
             QueueBenchmark.class,
+            GrpcBenchmark.class,
             ClientBenchmark.class,
             SpringBenchmark.class,
             BrokerBenchmark.class,

@@ -3,6 +3,7 @@ package io.pharos.bench.client;
 import io.pharos.bench.process.ProcessCost;
 import io.pharos.bench.subject.ProduceTarget;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Time and CPU since its creation. */
@@ -13,7 +14,11 @@ public final class CostMeter {
     private final long startNanos;
 
     public CostMeter(ProduceTarget system) {
-        system.serverPids().forEach(pid -> servers.put(pid, ProcessCost.of(pid)));
+        this(system.serverPids());
+    }
+
+    public CostMeter(List<Long> serverPids) {
+        serverPids.forEach(pid -> servers.put(pid, ProcessCost.of(pid)));
         startNanos = System.nanoTime();
     }
 

@@ -19,6 +19,10 @@ public final class LoadProcess implements Closeable {
                 .start();
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Returns the response without its prefix. */
     public String call(String request) {
         try {

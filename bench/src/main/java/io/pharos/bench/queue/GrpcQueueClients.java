@@ -1,5 +1,6 @@
 package io.pharos.bench.queue;
 
+import com.google.common.io.Closer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
+import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
@@ -16,8 +18,6 @@ import org.apache.rocketmq.client.apis.producer.Producer;
 
 /** Apache RocketMQ's gRPC client for Java, without TLS like the other clients. It acknowledges each message in a call of its own. */
 final class GrpcQueueClients {
-    private static final int MAX_MESSAGES = 32;
-
     private final ClientServiceProvider provider = ClientServiceProvider.loadService();
     private final ClientConfiguration configuration;
 
@@ -29,17 +29,17 @@ final class GrpcQueueClients {
                 .build();
     }
 
-    WorkQueue.Workers startWorkers() throws IOException {
+    WorkQueue.Workers startSimpleConsumers(String topic, String group, int maxMessages) throws IOException {
         PollingWorkers workers = new PollingWorkers();
         for (int i = 0; i < WorkQueue.WORKERS; i++) {
             try {
                 SimpleConsumer consumer = provider.newSimpleConsumerBuilder()
                         .setClientConfiguration(configuration)
-                        .setConsumerGroup(WorkQueue.GROUP)
-                        .setSubscriptionExpressions(Map.of(WorkQueue.TOPIC, FilterExpression.SUB_ALL))
+                        .setConsumerGroup(group)
+                        .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
                         .setAwaitDuration(Duration.ofMillis(100))
                         .build();
-                workers.add(consumer, tally -> poll(consumer, tally));
+                workers.add(consumer, tally -> poll(consumer, maxMessages, tally));
             } catch (ClientException failure) {
                 throw new IOException("the gRPC consumer did not start", failure);
             }
@@ -47,9 +47,39 @@ final class GrpcQueueClients {
         return workers;
     }
 
-    private static void poll(SimpleConsumer consumer, Tally tally) {
+    /** One push consumer with its defaults. It acknowledges a message after the tally has counted it. */
+    WorkQueue.Workers pushConsumer(String topic, String group) {
+        return new WorkQueue.Workers() {
+            private final Closer consumers = Closer.create();
+
+            @Override
+            public void drain(Tally tally) throws IOException {
+                try {
+                    consumers.register(provider.newPushConsumerBuilder()
+                            .setClientConfiguration(configuration)
+                            .setConsumerGroup(group)
+                            .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
+                            .setMessageListener(message -> {
+                                tally.acknowledged(tally.received(message.getBody()));
+                                return ConsumeResult.SUCCESS;
+                            })
+                            .build());
+                } catch (ClientException failure) {
+                    throw new IOException("the gRPC consumer did not start", failure);
+                }
+                tally.await();
+            }
+
+            @Override
+            public void close() throws IOException {
+                consumers.close();
+            }
+        };
+    }
+
+    private static void poll(SimpleConsumer consumer, int maxMessages, Tally tally) {
         List<MessageView> messages =
-                consumer.receiveAsync(MAX_MESSAGES, PharosQueue.INVISIBLE).join();
+                consumer.receiveAsync(maxMessages, PharosQueue.INVISIBLE).join();
         CompletableFuture.allOf(messages.stream()
                         .map(message -> {
                             int number = tally.received(message.getBody());

@@ -86,7 +86,7 @@ final class PharosQueue implements WorkQueue {
             case RECEIVE_32 -> receivers(32);
             case RECEIVE_500 -> receivers(500);
             case STARTER -> starter();
-            case GRPC -> new GrpcQueueClients(grpcPort).startWorkers();
+            case GRPC -> new GrpcQueueClients(grpcPort).startSimpleConsumers(TOPIC, GROUP, 32);
         };
     }
 

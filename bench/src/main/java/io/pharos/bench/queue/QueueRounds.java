@@ -64,12 +64,21 @@ final class QueueRounds implements Subject, Closeable {
         Map<String, Double> figures = new HashMap<>(meter.stop(name, messages));
         figures.putAll(tally.figures(name));
         workers.rest();
+        awaitEmpty(label, queue::backlog);
+        return figures;
+    }
+
+    /** How many messages a server still counts as undelivered or unacknowledged. */
+    interface Backlog {
+        long size() throws IOException;
+    }
+
+    static void awaitEmpty(String server, Backlog backlog) throws IOException {
         long start = System.nanoTime();
-        for (long left = queue.backlog(); left != 0; left = queue.backlog()) {
-            Machine.requireInTime(start, queue.servers().label() + " still has " + left + " messages");
+        for (long left = backlog.size(); left != 0; left = backlog.size()) {
+            Machine.requireInTime(start, server + " still has " + left + " messages");
             Machine.pause(Duration.ofMillis(100));
         }
-        return figures;
     }
 
     /** Each thread sends a message and waits for its confirmation, again and again. */
