@@ -3,14 +3,18 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -176,5 +180,32 @@ class ReusedOffsetsTest {
         group.elect(1, true);
         group.awaitServing(survivor);
         assertMovedBack(survivor, true);
+    }
+
+    @Test
+    void slaveMovesItsConsumersToTheStartOfARecreatedTopic() throws Exception {
+        group = new GroupRig(folder, false);
+        Broker master = group.start(0);
+        Broker slave = group.slave(1);
+        send(master, "old", 1);
+        String generation = group.rig
+                .ask(master, new ContinuedPull(BrokerRig.pull("T", 0, 0), ContinuedPull.DELIBERATE))
+                .ext()
+                .get(ContinuedPull.LOG_ID);
+        group.awaitCaughtUp(master, slave);
+        await().until(() -> pull(slave, 0).code() == ResponseCode.SUCCESS);
+        CompletableFuture<Command> waiting = group.rig.asking(slave, AccessRig.pull("g", "T", 1, 50_000));
+        await().until(() -> GroupRig.page(slave, "/metrics").contains("pharos_held_pulls 1"));
+
+        assertThat(group.rig.ask(master, new DeleteTopicInBroker("T")).code()).isZero();
+        send(master, "new", 2);
+        await().until(() -> group.bodies(slave).contains("new1"));
+
+        assertThat(waiting.get().code()).isIn(ResponseCode.PULL_OFFSET_MOVED, ResponseCode.PULL_RETRY_IMMEDIATELY);
+        for (long offset : List.of(1L, 5L)) {
+            Command moved = group.rig.ask(slave, new ContinuedPull(AccessRig.pull("own", "T", offset, 0), generation));
+            assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+            assertThat(PullMessage.Answer.from(moved.ext()).nextOffset()).isZero();
+        }
     }
 }

@@ -71,8 +71,8 @@ final class GroupPositions implements Positions {
     }
 
     @Override
-    public boolean checksGenerations() {
-        return offsets.isMaster();
+    public boolean canCheck(@Nullable String generation) {
+        return offsets.isMaster() || (generation != null && hasGeneration(generation));
     }
 
     @Override

@@ -160,12 +160,12 @@ public final class Pulling implements ArrivalListener {
             if (!request.has(PullMessage.BULK)) {
                 return begin(limited, exchange, null);
             }
+            String sent = exchange.command().ext().get(ContinuedPull.LOG_ID);
             // Read before the messages, so that a break in between makes the consumer repeat them.
-            String current = positions.generation(request.topic());
+            String current = positions.generation(request.topic(), sent);
             if (current == null) {
                 return begin(limited, exchange, ContinuedPull.DELIBERATE);
             }
-            String sent = exchange.command().ext().get(ContinuedPull.LOG_ID);
             return begin(limited, exchange, sent == null ? ContinuedPull.DELIBERATE : sent)
                     .thenApply(reply -> new Reply(
                             reply.code(),

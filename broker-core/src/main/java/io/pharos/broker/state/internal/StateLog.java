@@ -340,7 +340,8 @@ public final class StateLog implements StateWriter, AutoCloseable {
         return appliedTo(log.end());
     }
 
-    private CompletableFuture<Void> appliedTo(long offset) {
+    /** Completes once the records before a log offset have been applied. */
+    public CompletableFuture<Void> appliedTo(long offset) {
         if (applied >= offset) {
             return CompletableFuture.completedFuture(null);
         }

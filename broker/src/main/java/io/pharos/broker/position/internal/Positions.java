@@ -8,8 +8,8 @@ public interface Positions {
     /** The current generation of a topic's queues. */
     String generation(String topic);
 
-    /** Whether this broker checks the generations that pulls send. A slave may not have the latest break yet. */
-    boolean checksGenerations();
+    /** Whether this broker can check a generation that a pull sends. A slave cannot until it has received that break. */
+    boolean canCheck(@Nullable String generation);
 
     /** Whether a decision on offsets up to this one may read from disk. */
     boolean mayBlock(Caller caller, long offset);

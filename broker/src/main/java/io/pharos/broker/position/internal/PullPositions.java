@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The positions as pulls use them. Thread-safe. */
 public interface PullPositions {
-    /** The generation that a response to Pharos's client names; null on a slave. */
-    default @Nullable String generation(String topic) {
+    /** The generation that a response to Pharos's client names; null on a slave that does not know the one that was sent. */
+    default @Nullable String generation(String topic, @Nullable String sent) {
         return null;
     }
 

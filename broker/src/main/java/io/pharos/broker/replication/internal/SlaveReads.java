@@ -3,10 +3,14 @@ package io.pharos.broker.replication.internal;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
+import io.pharos.broker.position.internal.Positions;
+import io.pharos.broker.position.internal.Redirect;
+import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
@@ -15,6 +19,7 @@ import io.pharos.remoting.Interceptor;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -25,6 +30,8 @@ public record SlaveReads(
         MessageStore store,
         Groups groups,
         ReplicatedOffsets offsets,
+        StateLog state,
+        Positions positions,
         BooleanSupplier enabled,
         Supplier<ReplicationStatus> status,
         Scheduler timer)
@@ -34,22 +41,46 @@ public record SlaveReads(
     @Override
     public CompletionStage<Reply> intercept(
             Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
-        if (!enabled.getAsBoolean() && store.fenced().isEmpty()) {
-            return handler.get();
+        PullMessage pull = (PullMessage) request;
+        boolean isPlainMaster = !enabled.getAsBoolean() && store.fenced().isEmpty();
+        String before = isPlainMaster ? null : positions.generation(pull.topic());
+        CompletionStage<Reply> response = handler.get();
+        if (isPlainMaster && response.toCompletableFuture().isDone()) {
+            return response;
         }
-        return handler.get().thenCompose(reply -> adapt((PullMessage) request, exchange, reply));
+        // A master may become a slave while the pull waits.
+        String generation = before == null ? positions.generation(pull.topic()) : before;
+        return response.thenCompose(reply -> withinGeneration(pull, generation, reply))
+                .thenCompose(reply -> adapt(pull, exchange, reply));
+    }
+
+    /** A slave's queues are ahead of its state, so it can read a recreated topic before it has applied the deletion. */
+    private CompletionStage<Reply> withinGeneration(PullMessage pull, String generation, Reply reply) {
+        if (reply.code() != ResponseCode.SUCCESS || offsets.isMaster() || state.problem() != null) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        return state.appliedTo(store.log().confirmed()).handle((applied, failure) -> {
+            if (failure == null && generation.equals(positions.generation(pull.topic()))) {
+                return reply;
+            }
+            Optional.ofNullable(reply.lent()).ifPresent(LentBody::release);
+            return retry(pull, PullMessage.Answer.from(reply.ext()));
+        });
+    }
+
+    private static Reply retry(PullMessage pull, PullMessage.Answer answer) {
+        ExtFields same = new PullMessage.Answer(0, pull.queueOffset(), answer.minOffset(), answer.maxOffset()).toExt();
+        return new Reply(ResponseCode.PULL_RETRY_IMMEDIATELY, "the slave lags", same, Command.NO_BODY);
     }
 
     private CompletionStage<Reply> adapt(PullMessage pull, Exchange exchange, Reply reply) {
         if (reply.code() == ResponseCode.PULL_OFFSET_MOVED && store.fenced().isPresent()) {
             PullMessage.Answer answer = PullMessage.Answer.from(reply.ext());
-            if (pull.queueOffset() > answer.maxOffset()) {
+            if (pull.queueOffset() > answer.maxOffset()
+                    && !Redirect.Reason.MESSAGES_LOST.name().equals(reply.remark())) {
                 // The consumer is ahead of this slave, not wrong. It retries at once, so the response waits.
-                ExtFields same =
-                        new PullMessage.Answer(0, pull.queueOffset(), answer.minOffset(), answer.maxOffset()).toExt();
                 CompletableFuture<Reply> later = new CompletableFuture<>();
-                Reply retry = new Reply(ResponseCode.PULL_RETRY_IMMEDIATELY, "the slave lags", same, Command.NO_BODY);
-                Scheduler.Cancellation unused = timer.schedule(LAG_PAUSE, () -> later.complete(retry));
+                Scheduler.Cancellation unused = timer.schedule(LAG_PAUSE, () -> later.complete(retry(pull, answer)));
                 return later;
             }
         }

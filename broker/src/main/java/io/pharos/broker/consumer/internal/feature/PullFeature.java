@@ -23,6 +23,7 @@ import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.ReplayedDeletions;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.store.MessageStore;
@@ -83,6 +84,7 @@ public final class PullFeature implements Feature {
     public void contribute(Contributions broker) {
         new PullHandlers(pulling).enter(broker.requests(describe(PullMessage.SPEC), describe(PullMessage.LITE)));
 
+        broker.extend(ReplayedDeletions.class, pulling::deleted);
         broker.onConfigure(this::configure);
         broker.metrics(metrics ->
                 metrics.server().gauge("pharos_held_pulls", "Pulls that wait for messages.", pulling::waiting));

@@ -79,8 +79,8 @@ public final class PulledOffsets implements Progress, PullPositions {
     }
 
     @Override
-    public @Nullable String generation(String topic) {
-        return positions.checksGenerations() ? positions.generation(topic) : null;
+    public @Nullable String generation(String topic, @Nullable String sent) {
+        return positions.canCheck(sent) ? positions.generation(topic) : null;
     }
 
     @Override

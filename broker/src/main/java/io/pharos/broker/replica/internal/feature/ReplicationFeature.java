@@ -236,6 +236,8 @@ public final class ReplicationFeature implements Feature {
                 store,
                 tables.groups(),
                 tables.offsets(),
+                storage.state(),
+                offsets.positions(),
                 () -> config.get().get(ReplicationKeys.SLAVE_READ_ENABLE),
                 mode::status,
                 timer);
