@@ -67,9 +67,14 @@ final class LitePullApplication implements RemotingApplicationAgent.Running {
     @Override
     @SuppressWarnings("deprecation") // The client 4.9.7 has only commitSync.
     public void stop() throws InterruptedException {
-        isStopping = true;
-        poller.join();
+        stopPolling();
         consumer.commitSync();
         consumer.shutdown();
+    }
+
+    @Override
+    public void stopPolling() throws InterruptedException {
+        isStopping = true;
+        poller.join();
     }
 }

@@ -24,7 +24,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
  * had its own process. A program's topic and group have its name. Arguments: the name server, and a directory for offsets.
  *
  * <p>The commands are {@code start PROGRAM MEMBER WAY FIRST|LAST QUEUES}, which returns once the consumer reads that many
- * queues, {@code stop PROGRAM MEMBER}, and {@code seek PROGRAM MEMBER}, which goes to the oldest messages.
+ * queues, {@code stop PROGRAM MEMBER}, {@code stopPolling PROGRAM MEMBER}, and {@code seek PROGRAM MEMBER}, which goes to the oldest messages.
  */
 public final class RemotingApplicationAgent {
     static final int INTERVAL_MILLIS = 4_000;
@@ -40,6 +40,10 @@ public final class RemotingApplicationAgent {
     /** A consumer that was started. */
     interface Running {
         void stop() throws Exception;
+
+        default void stopPolling() throws Exception {
+            throw new UnsupportedOperationException("this consumer does not poll");
+        }
 
         default void seekToOldest() throws Exception {
             throw new UnsupportedOperationException("this consumer cannot seek");
@@ -125,6 +129,7 @@ public final class RemotingApplicationAgent {
         switch (words.get(0)) {
             case "start" -> start(key, words.get(3), words.get(4), Integer.parseInt(words.get(5)));
             case "stop" -> running.remove(key).stop();
+            case "stopPolling" -> running.get(key).stopPolling();
             case "seek" -> running.get(key).seekToOldest();
             default -> throw new IllegalArgumentException("unknown command " + words);
         }

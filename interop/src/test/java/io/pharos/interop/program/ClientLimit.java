@@ -22,7 +22,12 @@ enum ClientLimit {
     OWN_OFFSET_FROM_BEFORE_A_BREAK,
 
     /** A broadcasting consumer that starts at the end stops before it has stored an offset for a queue. */
-    BROADCAST_WITHOUT_OFFSET;
+    BROADCAST_WITHOUT_OFFSET,
+    /**
+     * A lite pull consumer gives up a queue after a reset, before it has polled what it has fetched again. It then sends the
+     * same requests as one that has processed all of that.
+     */
+    OLD_COMMIT_AFTER_A_RESET;
 
     Program example() {
         return switch (this) {
@@ -37,6 +42,20 @@ enum ClientLimit {
                         new Stop(0),
                         RECREATE,
                         new Send(3),
+                        new Start(0));
+            case OLD_COMMIT_AFTER_A_RESET ->
+                Program.of(
+                        Library.JAVA_4_9_7,
+                        Way.LITE_PULL,
+                        FIRST,
+                        new Send(2),
+                        new Start(0),
+                        SETTLE,
+                        Step.Simple.STOP_POLLING,
+                        new Step.Reset(Step.Tool.MQADMIN, Step.Target.EARLIEST),
+                        new Send(1),
+                        Step.Simple.WAIT,
+                        new Stop(0),
                         new Start(0));
             case BROADCAST_WITHOUT_OFFSET ->
                 Program.of(JAVA_5_5_0, Way.BROADCAST, LAST, new Start(0), new Stop(0), new Send(1), new Start(0));

@@ -201,7 +201,11 @@ final class FixedPrograms {
     }
 
     static Batch throughAnElection() {
-        return new Batch(Topology.ELECTED, everyWayThrough(ELECT, JAVA_5_5_0));
+        List<Program> programs = new ArrayList<>(everyWayThrough(ELECT, JAVA_5_5_0));
+        // Its pulls still wait at the former master.
+        programs.add(Program.of(
+                JAVA_5_5_0, Way.PUSH, LAST, new Start(0), new Send(1), SETTLE, ELECT, RECREATE, new Send(1)));
+        return new Batch(Topology.ELECTED, programs);
     }
 
     /** A broadcasting consumer of 4.9 forgets its offsets at each timeout, so {@code PositionsInteropTest} controls its timing. */

@@ -47,6 +47,7 @@ final class Model {
     private final List<Violation> violations = new ArrayList<>();
     private Optional<Integer> resetTo = Optional.empty();
     private boolean isDisturbed;
+    private boolean mayRewindLate;
     private int repeats;
 
     private static final class Claim {
@@ -58,6 +59,9 @@ final class Model {
 
         /** The resets that ask for a repeat without making it owed: a member may ignore them, or had just fetched it. */
         int requestedRepeats;
+
+        /** Whether a member that ran at a reset may still have a later offset to commit. */
+        boolean isBelowOldOffset;
 
         int successes;
         int failures;
@@ -89,6 +93,7 @@ final class Model {
         for (int reader : readers.keySet()) {
             Claim claim = claim(reader, message);
             claim.isAllowed = true;
+            claim.requestedRepeats += mayRewindLate ? 1 : 0;
             claim.isOwed = message.isCertain()
                     && limitOf(reader, message).filter(excused::contains).isEmpty();
             claim.isInOrder = true;
@@ -116,6 +121,7 @@ final class Model {
         running.add(member);
         if (readers.putIfAbsent(reader, new HashMap<>()) != null) {
             isDisturbed = true;
+            queuesReleased();
             return;
         }
         for (Message message : stored()) {
@@ -168,6 +174,7 @@ final class Model {
             repeats++;
         }
         claim.isOwed &= !success;
+        claim.isBelowOldOffset &= !success;
         claim.successes += success ? 1 : 0;
         claim.failures += success ? 0 : 1;
     }
@@ -183,11 +190,29 @@ final class Model {
     void stopped(int member) {
         isDisturbed = true;
         running.remove(member);
+        queuesReleased();
         readers.getOrDefault(member, Map.of()).forEach((number, claim) -> {
             claim.isOwed &= limitOf(member, messages.get(number))
                     .filter(excused::contains)
                     .isEmpty();
         });
+    }
+
+    private void queuesReleased() {
+        if ((way == Way.LITE_PULL || way == Way.LITE_ASSIGNED)
+                && excused.contains(ClientLimit.OLD_COMMIT_AFTER_A_RESET)) {
+            for (Claim claim : readers.getOrDefault(GROUP, Map.of()).values()) {
+                if (claim.isOwed && claim.isBelowOldOffset) {
+                    claim.isOwed = false;
+                    claim.requestedRepeats++;
+                }
+            }
+        }
+    }
+
+    /** Whether a member may return to a reset's target by itself, and so repeat the messages that are sent meanwhile. */
+    void mayRewindLate(boolean may) {
+        mayRewindLate = may;
     }
 
     /** From now on, a message may be repeated until it is committed. */
@@ -221,6 +246,9 @@ final class Model {
             readers.keySet().forEach(reader -> move(reader, first, false));
         } else {
             move(GROUP, first, true);
+            readers.get(GROUP)
+                    .values()
+                    .forEach(claim -> claim.isBelowOldOffset = claim.successes > 0 && !running.isEmpty());
         }
     }
 
@@ -234,7 +262,9 @@ final class Model {
         for (Message message : stored()) {
             Claim claim = claim(reader, message);
             boolean isAhead = message.number() >= first;
-            claim.requestedRepeats += isAhead && (!isBinding || (claim.isOwed && !running.isEmpty())) ? 1 : 0;
+            // It may be on its way, also if an earlier reset has asked for it and this one takes that back.
+            boolean mayBeFetched = claim.isOwed && !running.isEmpty() && (isAhead || claim.successes > 0);
+            claim.requestedRepeats += mayBeFetched || (isAhead && !isBinding) ? 1 : 0;
             claim.isInOrder &= claim.isOwed;
             claim.isOwed = isAhead
                     && (claim.isOwed || (isBinding && message.isCertain() && !maybeRemoved.contains(message.number())));

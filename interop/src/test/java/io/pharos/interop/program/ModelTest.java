@@ -124,4 +124,31 @@ class ModelTest {
 
         assertThat(model.awaited(0)).extracting(Message::number).containsExactly(1);
     }
+
+    @Test
+    void aReplayThatASecondResetTakesBackIsNoRepeat() {
+        Model model = withMessages(Way.LITE_PULL, From.FIRST, Outcome.GOOD);
+        model.started(0);
+        model.delivered(0, 0, true);
+        model.reset(0);
+        model.reset(1);
+        model.delivered(0, 0, true);
+
+        assertThat(model.repeats()).isZero();
+    }
+
+    @Test
+    void anOldCommitExcusesOnlyReplaysOfAResetWhileAMemberRan() {
+        Model model = new Model(Way.LITE_PULL, From.FIRST, Set.of(ClientLimit.OLD_COMMIT_AFTER_A_RESET));
+        List.of(0, 1).forEach(number -> model.sent(new Message(number, Outcome.GOOD, new Queue("a", 0), number, true)));
+        model.started(0);
+        model.delivered(0, 0, true);
+        model.reset(0);
+        model.stopped(0);
+        assertThat(model.awaited(0)).extracting(Message::number).containsExactly(1);
+
+        model.reset(0);
+        model.started(0);
+        assertThat(model.awaited(0)).hasSize(2);
+    }
 }

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs the steps of one program. Its topic and its group have its name. One thread uses it at a time. */
 final class ProgramRun {
+    private static final int MAX_STARTS = 4;
     private static final Pattern SKIPPED_OFFSET = Pattern.compile("offset (\\d+) skipped");
 
     private final String name;
@@ -36,6 +38,8 @@ final class ProgramRun {
     private boolean isMoving;
 
     private boolean isResetPending;
+    private boolean hasExposedMemberRun;
+    private boolean wasFrozen;
 
     private Optional<Violation> violation = Optional.empty();
 
@@ -114,6 +118,9 @@ final class ProgramRun {
                 }
                 running.forEach(this::seek);
             }
+            case STOP_POLLING ->
+                running.forEach(member -> hosts.of(program.library(), member).run("stopPolling", name, member));
+            case WAIT -> observer.pause();
             case PURGE -> purge(traffic.end());
             case EXPIRE -> purge(traffic.lastSend());
             case SKIP -> skip();
@@ -140,7 +147,20 @@ final class ProgramRun {
         boolean awaitsQueues = isFirst || (way == Way.BROADCAST && cluster.isApache());
         history.add("member " + member + " starts", model -> model.started(member));
         running.add(member);
-        hosts.of(program.library(), member).run("start", name, member, way, program.from(), awaitsQueues ? queues : 0);
+        hasExposedMemberRun |= member == Hosts.EXPOSED_MEMBER;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                hosts.of(program.library(), member)
+                        .run("start", name, member, way, program.from(), awaitsQueues ? queues : 0);
+                return;
+            } catch (CompletionException failure) {
+                // After a broker's restart, the Node.js SDK gives up before its shared channel has reconnected.
+                if (attempt == MAX_STARTS || !failure.toString().contains("Failed to fetch topic routes")) {
+                    throw failure;
+                }
+                observer.pause();
+            }
+        }
     }
 
     private void stop(int member) {
@@ -166,6 +186,10 @@ final class ProgramRun {
             case LATEST -> traffic.end();
         };
         history.add("the group is reset to " + mark.number(), model -> model.reset(mark.number()));
+        if (wasFrozen && program.library() == Library.JAVA_4_9_7 && (way == Way.PUSH || way == Way.ORDERLY)) {
+            // It rewinds 10 s after a redirect, although the rebalance at its return has given it the queue again.
+            history.add("a member may rewind late", model -> model.mayRewindLate(true));
+        }
         isResetPending = true;
         isMoving = true;
         observer.expectDelay();
@@ -249,6 +273,7 @@ final class ProgramRun {
         isResetPending = false;
         observer.awaitDeliveries(running);
         observer.noteCommits(running);
+        history.add("settled", model -> model.mayRewindLate(false));
     }
 
     /** Starts a member for each reader that has none, and skips what blocks the group. */
@@ -310,7 +335,10 @@ final class ProgramRun {
             lose(List.of(broker));
         } else if (fault == Fault.DRAIN) {
             history.add(broker + " is drained", model -> model.retired(broker));
-        } else if (fault == Fault.FREEZE_CONSUMERS && running.contains(Hosts.EXPOSED_MEMBER)) {
+        } else if (fault == Fault.FREEZE_CONSUMERS
+                && (running.contains(Hosts.EXPOSED_MEMBER) || (way.isGrpc() && hasExposedMemberRun))) {
+            wasFrozen = true;
+            // The last receive of a gRPC member outlasts its stop.
             // It resumes with what it has fetched, whatever the others have committed.
             observer.distrustCommits();
         }

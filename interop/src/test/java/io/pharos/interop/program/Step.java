@@ -80,6 +80,10 @@ sealed interface Step {
         SETTLE,
         /** The running members go back to the oldest messages. */
         SEEK,
+        /** The running lite pull consumers poll no more, as if their application were busy. Only examples use it. */
+        STOP_POLLING,
+        /** Lets a few seconds pass. Only examples use it. */
+        WAIT,
         /** Removes all messages. */
         PURGE,
         /** Removes the messages before the latest send. */
