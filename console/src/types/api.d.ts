@@ -107,7 +107,14 @@ declare namespace Api {
     };
     type Route = Report<{ nameServers: { nameServer: string; explanation: Explanation | null }[] }>;
 
-    type GroupSummary = { name: string; members: number; lag: number | null; findings: number; topics: string[] };
+    type GroupSummary = {
+        name: string;
+        members: number;
+        lag: number | null;
+        findings: number;
+        paused: boolean;
+        topics: string[];
+    };
     type Groups = Report<{ groups: GroupSummary[]; total: number }>;
     type Queue = {
         topic: string;
@@ -129,6 +136,7 @@ declare namespace Api {
         queues: Queue[];
         findings: string[];
         ordered: boolean;
+        paused: boolean;
         leftTopics: { topic: string; unconsumed: number }[];
     };
     type Effect = {

@@ -197,11 +197,20 @@ groups:
           max by (job, namespace, release, topic, consumer_group) (
             rocketmq_consumer_lag_latency_milliseconds and on (job, namespace, instance) pharos_replica_master == 1
           ) > 600000
+          unless on (job, namespace, release, consumer_group) (pharos_group_paused and on (job, namespace, instance) pharos_replica_master == 1)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.consumer_group }} is over 10 minutes behind in {{ $labels.topic }}."
           runbook: docs/operations/monitoring.md#pharosconsumerlagging
+
+      - alert: PharosGroupPaused
+        expr: max by (job, namespace, release, consumer_group) (pharos_group_paused) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.consumer_group }} is paused."
+          runbook: docs/operations/monitoring.md#pharosgrouppaused
 
       - alert: PharosStuckQueues
         expr: pharos_stuck_queues > 0 or pharos_stalled_queues > 0

@@ -206,6 +206,21 @@ tests:
               runbook: docs/operations/monitoring.md#pharosconsumerlagging
   - interval: 1m
     input_series:
+      - {series: 'rocketmq_consumer_lag_latency_milliseconds{job="pharos",instance="a",topic="orders",consumer_group="billing"}', values: 700000x30}
+      - {series: 'pharos_replica_master{job="pharos",instance="a"}', values: 1x30}
+      - {series: 'pharos_group_paused{job="pharos",instance="a",consumer_group="billing"}', values: 1x30}
+    alert_rule_test:
+      - {alertname: PharosConsumerLagging, eval_time: 20m}
+      - {alertname: PharosGroupPaused, eval_time: 10m}
+      - alertname: PharosGroupPaused
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, consumer_group: billing}
+            exp_annotations:
+              summary: billing is paused.
+              runbook: docs/operations/monitoring.md#pharosgrouppaused
+  - interval: 1m
+    input_series:
       - {series: 'pharos_stuck_queues{job="pharos",instance="a"}', values: 0x20 1x20}
       - {series: 'pharos_stalled_queues{job="pharos",instance="b"}', values: 0x20 1x20}
     alert_rule_test:

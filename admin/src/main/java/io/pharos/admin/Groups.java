@@ -6,10 +6,12 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
+import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.TopicForgetting;
 import io.pharos.admin.internal.message.DeadLetterDrop;
+import io.pharos.admin.internal.message.LetterFilter;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -80,6 +82,30 @@ public final class Groups {
     public boolean isOrdered(String group) {
         return session.run(
                 () -> session.complete(groups.describe(session.scope(), group)).ordered());
+    }
+
+    /**
+     * Stops delivering messages to a group. Its consumers keep running without errors, and finish what they have already
+     * received. Apache RocketMQ and Pharos before 1.2 cannot do it.
+     */
+    public void pause(String group) {
+        session.change(() -> new GroupPauses(session.client()).set(session.scope(), group, true));
+    }
+
+    /** Delivers messages to a group again. It succeeds if the group is not paused. */
+    public void resume(String group) {
+        session.change(() -> new GroupPauses(session.client()).set(session.scope(), group, false));
+    }
+
+    /** Whether a group is paused on any broker. */
+    public boolean isPaused(String group) {
+        return session.run(
+                () -> session.complete(groups.describe(session.scope(), group)).paused());
+    }
+
+    /** Selects a group's pending dead letters. It sends no request yet. */
+    public DeadLetterSelection deadLetters(String group) {
+        return new DeadLetterSelection(session, group, LetterFilter.ALL);
     }
 
     /**

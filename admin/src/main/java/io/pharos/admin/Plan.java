@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A change that removes or skips messages, with its preview. Nothing changes before {@link #apply}. Thread-safe.
+ * A change that removes, skips or resends messages, with its preview. Nothing changes before {@link #apply}. Thread-safe.
  *
  * <pre>{@code
  * Plan purge = admin.topics().planPurge("orders");
@@ -45,7 +45,7 @@ public final class Plan {
         Repair repair = session.run(planner);
         return new Plan(
                 session,
-                repair.preview().stream()
+                Session.translate(repair::preview).stream()
                         .map(at -> new Effect(
                                 at.topic(),
                                 at.broker(),

@@ -19,6 +19,7 @@ import io.pharos.base.Clock;
 import io.pharos.console.internal.Console;
 import io.pharos.console.internal.ConsoleConfig;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Prerequisites;
@@ -138,6 +139,7 @@ class OutageCommandsTest {
                 query("00010", "message trace orders --key first", "billing"),
                 query("00010", "lite list chats", "alice"),
                 query("00010", "dlq list", "billing"),
+                query("00010", "dlq export billing", "a-second"),
                 query("00010", "transaction list", "kept"),
                 query("00010", "user list", "shop"),
                 query("00010", "acl list", "Topic:orders"),
@@ -169,6 +171,14 @@ class OutageCommandsTest {
                         "00110",
                         "group update billing --max-retries 5",
                         on -> on.groups().get("billing").retryMaxTimes() == 5),
+                each(
+                        "00110",
+                        "group pause billing",
+                        on -> GroupPause.isPaused(on.groups().get("billing"))),
+                each(
+                        "00110",
+                        "group resume billing",
+                        on -> !GroupPause.isPaused(on.groups().get("billing"))),
                 each(
                         "00110",
                         "quota set --topic orders --messages-in 7",

@@ -105,6 +105,10 @@ class RemediesTest {
                         "[quotas_differ] b",
                         "broker copy-metadata",
                         () -> ok("quota set --topic orders --messages-in 5000 -b a")),
+                new Row("[paused_group] resting", "group resume", () -> {
+                    ok("group create resting");
+                    ok("group pause resting");
+                }),
                 new Row("clerk (only on b)", "broker copy-metadata", () -> ok("user create clerk -b b")),
                 new Row(
                         "[left_topic] mover",

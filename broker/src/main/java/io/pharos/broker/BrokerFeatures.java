@@ -15,6 +15,7 @@ import io.pharos.broker.frontend.internal.TraceWriter;
 import io.pharos.broker.frontend.internal.feature.FrontEndFeature;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.feature.GroupsFeature;
+import io.pharos.broker.group.internal.feature.PauseFeature;
 import io.pharos.broker.handler.internal.feature.AdministrationFeature;
 import io.pharos.broker.handler.internal.feature.ProgressFeature;
 import io.pharos.broker.handler.internal.feature.RepairFeature;
@@ -40,7 +41,6 @@ import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.replication.internal.Promotion;
 import io.pharos.broker.retention.internal.Purger;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
-import io.pharos.broker.retry.internal.DroppedLetters;
 import io.pharos.broker.retry.internal.GroupQueues;
 import io.pharos.broker.retry.internal.RetryMover;
 import io.pharos.broker.retry.internal.feature.DeadLettersFeature;
@@ -77,7 +77,7 @@ final class BrokerFeatures {
     private record State(
             Topics topics,
             Purger purger,
-            DroppedLetters dropped,
+            DeadLettersFeature letters,
             TierFeature tier,
             Groups groups,
             AccessFeature rights,
@@ -134,9 +134,8 @@ final class BrokerFeatures {
                 .messages();
         Statistics stats =
                 features.add(new StatisticsFeature(context, topics, groups)).statistics();
-        var dropped =
-                features.add(new DeadLettersFeature(context, storage, topics)).dropped();
-        return new State(topics, retention.purger(), dropped, tier, groups, rights, offsets, delays, stats);
+        var letters = features.add(new DeadLettersFeature(context, storage, topics, offsets.table()));
+        return new State(topics, retention.purger(), letters, tier, groups, rights, offsets, delays, stats);
     }
 
     private Consumers addClientsAndPulls(State state) throws IOException {
@@ -145,8 +144,9 @@ final class BrokerFeatures {
                 .nameServers();
         var clients = features.add(new ClientsFeature(
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
-        var queues = new GroupQueues(store, state.dropped);
+        var queues = new GroupQueues(store, state.letters.dropped());
         LongPolls polls = features.add(new QueuesFeature(context, queues)).polls();
+        features.add(new PauseFeature(state.groups, storage.state()));
         var pull = features.add(new PullFeature(
                 context,
                 store,
@@ -160,8 +160,8 @@ final class BrokerFeatures {
         Pulling pulls = pull.pulling();
         features.add(new MembershipFeature(
                 context, clients, state.topics, state.groups, nameServers, pulls, pull.filters()));
-        var progress = features.add(
-                new ProgressFeature(context, state.offsets, clients, pulls, state.stats, state.groups, state.dropped));
+        var progress = features.add(new ProgressFeature(
+                context, state.offsets, clients, pulls, state.stats, state.groups, state.letters.resent()));
         return new Consumers(nameServers, clients, queues, polls, pull, progress);
     }
 
@@ -236,7 +236,7 @@ final class BrokerFeatures {
                         pops.service(),
                         lite.progress(),
                         consumers.progress.lag(),
-                        state.dropped,
+                        state.letters.dropped(),
                         consumers.pull.filters(),
                         context.clock()),
                 traces));

@@ -56,6 +56,8 @@ import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.GetResentLetters;
+import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
@@ -347,6 +349,8 @@ class AccessMatrixTest {
                 new PurgeTopic(topic, PurgeTopic.ALL, false, List.of()),
                 new SkipMessage(group, topic, 0, SkipMessage.OLDEST, false),
                 new DropDeadLetters(group, 0, List.of(0L)),
+                new MarkResentLetters(group, 0, List.of(0L)),
+                new GetResentLetters(group, 0),
                 new CreateTopic(config, "TBW102", null),
                 new CreateTopics(List.of(config)),
                 new CreateGroup(GroupConfig.of(group)),

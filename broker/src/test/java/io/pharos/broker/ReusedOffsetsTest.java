@@ -188,10 +188,7 @@ class ReusedOffsetsTest {
         Broker master = group.start(0);
         Broker slave = group.slave(1);
         send(master, "old", 1);
-        String generation = group.rig
-                .ask(master, new ContinuedPull(BrokerRig.pull("T", 0, 0), ContinuedPull.DELIBERATE))
-                .ext()
-                .get(ContinuedPull.LOG_ID);
+        String generation = group.rig.ask(master, bulkPull(0)).ext().get(ContinuedPull.LOG_ID);
         group.awaitCaughtUp(master, slave);
         await().until(() -> pull(slave, 0).code() == ResponseCode.SUCCESS);
         CompletableFuture<Command> waiting = group.rig.asking(slave, AccessRig.pull("g", "T", 1, 50_000));
@@ -203,9 +200,26 @@ class ReusedOffsetsTest {
 
         assertThat(waiting.get().code()).isIn(ResponseCode.PULL_OFFSET_MOVED, ResponseCode.PULL_RETRY_IMMEDIATELY);
         for (long offset : List.of(1L, 5L)) {
-            Command moved = group.rig.ask(slave, new ContinuedPull(AccessRig.pull("own", "T", offset, 0), generation));
+            Command moved = group.rig.ask(slave, new ContinuedPull(bulkPull(offset), generation));
             assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
             assertThat(PullMessage.Answer.from(moved.ext()).nextOffset()).isZero();
         }
+    }
+
+    private static PullMessage bulkPull(long offset) {
+        return new PullMessage(
+                false,
+                "own",
+                "T",
+                0,
+                offset,
+                32,
+                PullMessage.SUBSCRIPTION | PullMessage.BULK,
+                0,
+                0,
+                "*",
+                0,
+                "TAG",
+                null);
     }
 }

@@ -111,6 +111,12 @@ class StateContractTest {
                 "dropped 01 0006 25444c512567 00000000 0000000000000000 00000002 0000000000000007 0000000000000002",
                 "dropped 01 0006 25444c512568 00000001 0000000000000000 00000001 0000000000000000",
                 "dropped 01 0006 25444c512567 00000000 0000000000000003 00000001 0000000000000005"));
+        HISTORIES.add(StateHistory.scripted(
+                "resent-letters",
+                shared,
+                "level 00000006",
+                "resent 01 0006 25444c512567 00000000 0000000000000000 00000002 0000000000000007 0000000000000002",
+                "resent 01 0006 25444c512567 00000000 0000000000000003 00000001 0000000000000005"));
         for (StateHistory history : HISTORIES) {
             try (StateReplica replica = new StateReplica(shared.resolve("replay-" + history), history.settings)) {
                 Path atCut = replica.applyTo(history, history.cut());

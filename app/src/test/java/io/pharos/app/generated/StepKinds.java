@@ -55,6 +55,8 @@ import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.RepairSteps.DropLetter;
 import io.pharos.app.generated.step.RepairSteps.Forget;
 import io.pharos.app.generated.step.RepairSteps.Purge;
+import io.pharos.app.generated.step.RepairSteps.ReadAroundPause;
+import io.pharos.app.generated.step.RepairSteps.ResendByKey;
 import io.pharos.app.generated.step.RepairSteps.ResetQueue;
 import io.pharos.app.generated.step.RepairSteps.Skip;
 import io.pharos.app.generated.step.ReturnAfterAbsence;
@@ -106,6 +108,8 @@ import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetResentLetters;
+import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
@@ -317,6 +321,18 @@ final class StepKinds {
                         .of(Feature.REPAIRS)
                         .needs(Skip.class)
                         .showsIn(Resend.class),
+                kind(
+                                ResendByKey.class,
+                                4,
+                                dice -> new ResendByKey(dice.group(), dice.age()),
+                                MarkResentLetters.SPEC,
+                                GetResentLetters.SPEC)
+                        .of(Feature.REPAIRS)
+                        .needs(Skip.class)
+                        .showsIn(Resend.class),
+                kind(ReadAroundPause.class, 3, dice -> new ReadAroundPause(dice.group(), dice.queue()))
+                        .of(Feature.REPAIRS)
+                        .needs(Sending.class),
                 kind(Forget.class, 2, dice -> new Forget(dice.group(), dice.topic()), ForgetTopic.SPEC)
                         .of(Feature.REPAIRS)
                         .needs(Reading.class)

@@ -58,7 +58,7 @@ record OffsetLag(Offsets offsets, Queues queues, Directory directory, LagFacts f
         long acknowledged = offsets.finishedAfter(group, topic, queueId, first);
         long pulled = offsets.findPulled(group, topic, queueId).orElse(0);
         long max = queues.maxOffset(topic, queueId);
-        long unconsumed = Math.max(0, max - first - acknowledged - facts.droppedFrom(topic, queueId, first));
+        long unconsumed = Math.max(0, max - first - acknowledged - facts.droppedFrom(group, topic, queueId, first));
         long inFlight = Math.max(0, Math.min(unconsumed, pulled - first - acknowledged));
         return new Queue(topic, queueId, state, min, max, offset, unconsumed, inFlight);
     }

@@ -78,7 +78,12 @@ final class HeldPulls {
         return pull.response;
     }
 
-    /** Holds a pull that has messages to read until its group's quota allows that. */
+    /** Whether a pull must wait for its group to be resumed. One after the end of its queue is redirected as ever. */
+    boolean isWithheld(PullMessage request, long offset) {
+        return polls.isPaused(request.consumerGroup()) && offset <= reader.maxOffset(request);
+    }
+
+    /** Holds a pull until its group is not paused, and its quota allows a read. */
     CompletionStage<Reply> holdForTurn(PullMessage request, Caller caller, TagSelection tags, long deadlineNanos) {
         Held pull = create(request, caller, tags, request.queueOffset(), deadlineNanos);
         pull.hasBacklog = true;
@@ -134,6 +139,9 @@ final class HeldPulls {
 
         private volatile boolean hasTurn;
 
+        /** Whether it waits for its group to be resumed. */
+        private volatile boolean paused;
+
         /** Whether it was ever throttled. It then leaves it to the consumer to continue after filtered messages. */
         private volatile boolean hasBacklog;
 
@@ -156,7 +164,9 @@ final class HeldPulls {
                 release();
             } else if (isResetPending() && polls.remove(queue, this)) {
                 afterReset();
-            } else if ((throttled ? hasTurn : reader.maxOffset(request) != offset) && polls.remove(queue, this)) {
+            } else if (!paused
+                    && (throttled ? hasTurn : reader.maxOffset(request) != offset)
+                    && polls.remove(queue, this)) {
                 wake();
             }
         }
@@ -169,7 +179,7 @@ final class HeldPulls {
 
         @Override
         public boolean isWokenBy(long nextOffset, OptionalLong lastTagsCode) {
-            if (throttled) {
+            if (throttled || paused) {
                 return false;
             }
             if (offset == nextOffset - 1 && lastTagsCode.isPresent() && !tags.matches(lastTagsCode.getAsLong())) {
@@ -180,12 +190,17 @@ final class HeldPulls {
 
         @Override
         public boolean isDue(long nowNanos) {
+            return isOverdue(nowNanos) || (paused && !polls.isPaused(request.consumerGroup()));
+        }
+
+        private boolean isOverdue(long nowNanos) {
             return nowNanos - deadlineNanos >= 0 || !connection.isOpen();
         }
 
         @Override
         public void wake() {
-            ReadPermit permit = permit();
+            paused = isWithheld(request, offset);
+            ReadPermit permit = paused ? null : permit();
             if (permit == null) {
                 register();
                 return;
@@ -193,7 +208,7 @@ final class HeldPulls {
             read(permit, result -> {
                 boolean isEmpty = result.status() == Found.Status.OFFSET_OVERFLOW_ONE
                         || (result.status() == Found.Status.NO_MATCHED_MESSAGE && !hasBacklog);
-                if (isEmpty && !isDue(clock.monotonicNanos())) {
+                if (isEmpty && !isOverdue(clock.monotonicNanos())) {
                     offset = result.next();
                     register();
                 } else {
@@ -204,12 +219,24 @@ final class HeldPulls {
 
         @Override
         public void expire(long nowNanos) {
-            release();
+            if (isOverdue(nowNanos)) {
+                release();
+            } else {
+                wake();
+            }
         }
 
         @Override
         public void release() {
             if (isResetPending() && isRedirectedBy(positions::decideAgain)) {
+                return;
+            }
+            if (isWithheld(request, offset)) {
+                try {
+                    response.complete(reader.paused(request, connection));
+                } catch (RequestFailed failure) {
+                    response.completeExceptionally(failure);
+                }
                 return;
             }
             ReadPermit permit = permit();

@@ -173,6 +173,13 @@ final class PullReader {
         return at(request, offset, code, redirect.reason().name());
     }
 
+    /** The response of an empty queue, which every client takes as no error. */
+    Reply paused(PullMessage request, Connection connection) {
+        long offset = request.queueOffset();
+        progress.pulled(request.consumerGroup(), request.topic(), request.queueId(), offset, offset, connection.id());
+        return at(request, offset, ResponseCode.PULL_NOT_FOUND, "GROUP_PAUSED");
+    }
+
     /** A response without messages that says where to continue. */
     private Reply at(PullMessage request, long offset, int code, String remark) {
         try {

@@ -330,6 +330,12 @@ public final class Pulling implements ArrivalListener {
     }
 
     private CompletionStage<Reply> read(PullMessage request, Caller caller, TagSelection tags) {
+        if (held.isWithheld(request, request.queueOffset())) {
+            long holdMillis = holdMillis(request);
+            return holdMillis > 0 && !polls.isReleased()
+                    ? held.holdForTurn(request, caller, tags, deadline(holdMillis))
+                    : CompletableFuture.completedFuture(reader.paused(request, caller.connection()));
+        }
         ReadPacer pacer = polls.limits().pacer(request.consumerGroup(), PacedReader.queueOf(request), () -> {});
         return pacer == null
                 ? read(request, caller, tags, ReadPermit.UNLIMITED)

@@ -177,6 +177,11 @@ class ApiTest {
         assertThat(api.get("/groups/failing/dead-letters").findValuesAsText("body"))
                 .containsExactly("poison");
 
+        assertThat(api.get("/groups/failing/dead-letters?tag=other").get("messages"))
+                .isEmpty();
+        api.expect(400, "POST", "/groups/failing/dead-letters/resend", "{'tag':''}");
+        api.expect(409, "POST", "/groups/failing/dead-letters/drop", "{'topic':'failing','count':0}");
+
         api.expect(200, "POST", "/groups/failing/dead-letters/resend", "");
 
         assertThat(api.get("/groups/failing/dead-letters").get("messages")).isEmpty();

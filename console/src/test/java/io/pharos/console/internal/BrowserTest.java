@@ -204,9 +204,24 @@ class BrowserTest {
 
         link("Dead letters").click();
         assertThat(page.locator("tr.expandable")).containsText("poison");
-        button("Resend all").click();
+        Assertions.assertThat(page.waitForDownload(button("Export")::click).path())
+                .content()
+                .contains("poison");
+        page.locator("form.inline-form [name=topic]").fill("orders");
+        button("Find").click();
+        button("Drop selected").click();
+        assertThat(page.locator("dialog")).containsText("poison");
+        button("Cancel").click();
+        button("Resend selected").click();
+        page.locator("dialog [name=rate]").fill("100");
         page.locator("dialog [type=submit]").click();
-        assertThat(page.getByText("No pending dead letters")).isVisible();
+        assertThat(page.getByText("No dead letter matches")).isVisible();
+
+        for (String change : List.of("Pause", "Resume")) {
+            button(change).click();
+            page.locator("dialog [type=submit]").click();
+        }
+        assertThat(button("Pause")).isVisible();
     }
 
     @Test
@@ -228,6 +243,7 @@ class BrowserTest {
 
         button("Skip").click();
         assertThat(dialog).containsText("This message becomes a dead letter.");
+        assertThat(dialog).containsText("poison");
         submit.click();
         assertThat(figure("Lag")).hasText("1messages");
 

@@ -55,7 +55,9 @@ class PrometheusTest {
                 // Two series begin with the first discarded transaction or skipped message.
                 // MirrorCommandsTest reads those of regions, RosterTest that of duplicates, and RotationTest that of
                 // TLS.
+                // PauseTest reads that of paused groups.
                 assertThat(Monitoring.metrics())
+                        .filteredOn(metric -> !metric.equals("pharos_group_paused"))
                         .filteredOn(name -> !name.equals("pharos_discarded_transactions_total")
                                 && !name.equals("pharos_passed_over_messages")
                                 && !name.equals("pharos_missing_broker_groups")

@@ -219,6 +219,7 @@ final class FixedPrograms {
                         new Start(0),
                         new Start(2),
                         new Send(2),
+                        Step.Simple.PAUSE,
                         SETTLE,
                         fault,
                         new SendToOneQueue(way.retries() ? FAILS_ONCE : GOOD)))

@@ -110,6 +110,7 @@ final class Generator {
                 List.of(new Reset(Tool.MQADMIN, pick(List.of(Target.values())))),
                 List.of(new Reset(Tool.PHAROS, pick(List.of(Target.values())))),
                 List.of(Simple.PURGE),
+                List.of(Simple.PAUSE),
                 List.of(Simple.EXPIRE),
                 List.of(Simple.RECREATE),
                 List.of(Simple.ADD_QUEUE)));

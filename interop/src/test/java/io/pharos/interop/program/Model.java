@@ -48,6 +48,7 @@ final class Model {
     private Optional<Integer> resetTo = Optional.empty();
     private boolean isDisturbed;
     private boolean mayRewindLate;
+    private int withheldFrom = Integer.MAX_VALUE;
     private int repeats;
 
     private static final class Claim {
@@ -151,6 +152,9 @@ final class Model {
             // Its send has not returned yet, and the next replay will have it.
             return;
         }
+        if (number >= withheldFrom) {
+            violations.add(new Violation(Rule.DELIVERED_WHILE_PAUSED, "member " + member + " got " + message));
+        }
         if (!hasStarted(member)) {
             // The last receive of a stopped member has outlasted the topic's deletion, and starts the group anew.
             started(member);
@@ -250,6 +254,15 @@ final class Model {
                     .values()
                     .forEach(claim -> claim.isBelowOldOffset = claim.successes > 0 && !running.isEmpty());
         }
+    }
+
+    /** The group is paused before the message of this number is sent. */
+    void paused(int next) {
+        withheldFrom = next;
+    }
+
+    void resumed() {
+        withheldFrom = Integer.MAX_VALUE;
     }
 
     void seekedToOldest(int member) {

@@ -121,6 +121,7 @@ final class ProgramRun {
             case STOP_POLLING ->
                 running.forEach(member -> hosts.of(program.library(), member).run("stopPolling", name, member));
             case WAIT -> observer.pause();
+            case PAUSE -> pause();
             case PURGE -> purge(traffic.end());
             case EXPIRE -> purge(traffic.lastSend());
             case SKIP -> skip();
@@ -204,6 +205,16 @@ final class ProgramRun {
                 && !(way == Way.BROADCAST && command.output().contains("broadcast"))) {
             throw new IllegalStateException(command.output());
         }
+    }
+
+    private void pause() {
+        cluster.mustRun("group pause " + name);
+        int next = traffic.end().number();
+        history.add("the group is paused", model -> model.paused(next));
+        traffic.sendToAll(1);
+        observer.pause();
+        history.add("the group is resumed", Model::resumed);
+        cluster.mustRun("group resume " + name);
     }
 
     private void purge(Mark end) {

@@ -84,6 +84,8 @@ sealed interface Step {
         STOP_POLLING,
         /** Lets a few seconds pass. Only examples use it. */
         WAIT,
+        /** Pauses the group, sends to each queue, and resumes it after a few seconds. */
+        PAUSE,
         /** Removes all messages. */
         PURGE,
         /** Removes the messages before the latest send. */
@@ -99,7 +101,7 @@ sealed interface Step {
 
         @Override
         public boolean isPortable() {
-            return this != PURGE && this != EXPIRE && this != SKIP && this != ASK_DOCTOR;
+            return this != PURGE && this != PAUSE && this != EXPIRE && this != SKIP && this != ASK_DOCTOR;
         }
     }
 

@@ -10,6 +10,8 @@ record Violation(Rule rule, String detail) {
         OUT_OF_ORDER,
         /** A message from before the consumer's start has arrived. */
         BEFORE_START,
+        /** A message that was sent during a pause has arrived before its end. */
+        DELIVERED_WHILE_PAUSED,
         /** A message has arrived again, and no step explains that. */
         REPEATED,
         /** More repeats than on Apache RocketMQ. */

@@ -19,6 +19,7 @@ final class Traffic implements AutoCloseable {
             OpenTransactionLoad::new,
             RetryLoad::new,
             DroppedLetterLoad::new,
+            PauseLoad::new,
             PopLoad::new,
             GrpcLoad::new,
             LiteLoad::new,

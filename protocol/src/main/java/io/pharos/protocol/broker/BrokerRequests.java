@@ -29,7 +29,9 @@ import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.ExchangeGroupStart;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetResentLetters;
 import io.pharos.protocol.internal.group.GetStalls;
+import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.grpc.ListGrpcClients;
@@ -204,6 +206,8 @@ public final class BrokerRequests {
             PurgeTopic.SPEC,
             SkipMessage.SPEC,
             DropDeadLetters.SPEC,
+            MarkResentLetters.SPEC,
+            GetResentLetters.SPEC,
             ForgetTopic.SPEC,
             GetStalls.SPEC,
             UserRequest.CREATE,

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.internal.priority.Priorities;
@@ -33,6 +34,7 @@ final class GroupAttributes {
         }
         allowed.put(LiteGroup.BIND_TOPIC, Set.of(parent));
         allowed.put(UnorderedRead.CHECK_ATTRIBUTE, Set.of("true", "false"));
+        allowed.put(GroupPause.ATTRIBUTE, Set.of("true", "false"));
         allowed.put(LiteGroup.MODEL, Set.of("Shared", "Exclusive"));
         allowed.put(LiteGroup.RESET_ON_EVICTION, Set.of("true", "false"));
         allowed.put(LiteGroup.RESET_ON_UNSUBSCRIBE, Set.of("true", "false"));

@@ -2,6 +2,7 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.route.Names;
 import java.util.Set;
@@ -16,7 +17,7 @@ public final class ResourceNames {
     public static final String HANDOVER_GROUP = "PHAROS_HANDOVER";
 
     /** Its offsets in a dead-letter topic mark what has been resent. */
-    public static final String RESEND_GROUP = "PHAROS_DLQ_RESEND";
+    public static final String RESEND_GROUP = MarkResentLetters.RESEND_GROUP;
 
     public static final String TEMPLATE_TOPIC = "TBW102";
 

@@ -29,6 +29,7 @@ public record Finding(Check check, String subject, String problem, String remedy
         LEFT_TOPIC,
         STORE_REPLACED,
         NO_PROGRESS,
+        PAUSED_GROUP,
         UNORDERED_GROUP
     }
 

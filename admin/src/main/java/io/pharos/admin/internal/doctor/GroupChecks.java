@@ -5,13 +5,16 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.group.GroupFinding;
+import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.group.LeftTopic;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.ClientConnection;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.route.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,8 +35,9 @@ final class GroupChecks {
     static List<Finding> examine(BrokerClient broker) {
         boolean reportsFindings = broker.runtime().supportsDrain();
         List<Finding> findings = new ArrayList<>();
-        Map<String, ConsumerConnections> online =
-                broker.onlineGroups(broker.groups().keySet());
+        Map<String, GroupConfig> groups = broker.groups();
+        groups.values().stream().filter(GroupPause::isPaused).forEach(group -> findings.add(paused(group.name())));
+        Map<String, ConsumerConnections> online = broker.onlineGroups(groups.keySet());
         findings.addAll(PopChecks.examine(broker, online.keySet()));
         if (reportsFindings) {
             broker.client()
@@ -68,6 +72,14 @@ final class GroupChecks {
             }
         });
         return findings;
+    }
+
+    private static Finding paused(String group) {
+        return new Finding(
+                Check.PAUSED_GROUP,
+                group,
+                "the group is paused, and retention does not wait for it",
+                GroupPauses.remedy(group));
     }
 
     private static List<Finding> leftTopics(BrokerClient broker, String group) {

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.Blocker.Kind;
+import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.group.GroupState;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -155,7 +156,9 @@ final class ConsumerBacklog {
         }
         Optional<String> retrying = retries.explain(key, options.handover());
         String hint = "";
-        if (hidden > 0) {
+        if (groups.paused().contains(key.group())) {
+            hint = "; the group is paused: " + GroupPauses.remedy(key.group());
+        } else if (hidden > 0) {
             hint = "; " + hidden + " are in removed queues: run 'pharos topic update " + key.topic() + " --broker "
                     + broker.name() + " --read-queues " + ranges.size() + "'";
         } else if (retrying.isPresent()) {

@@ -11,6 +11,7 @@ import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.message.DeadLetterResend;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -208,7 +209,7 @@ public final class Drain {
             String letters = dead.pending() + " dead letters of group " + dead.group();
             try {
                 if (act) {
-                    new DeadLetters(broker.client()).moveAll(broker, dead.group());
+                    new DeadLetterResend(broker.client(), dead.group(), false).moveAll(broker);
                 }
                 warnings.add(letters
                         + (act

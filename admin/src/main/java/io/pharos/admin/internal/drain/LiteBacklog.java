@@ -1,8 +1,10 @@
 package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
+import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,8 +35,8 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
                         Blocker.Kind.LAG,
                         subject,
                         group.lag(),
-                        group.lag() + " unconsumed in lite topics; see 'pharos lite list " + topic
-                                + "', or use --ignore-group " + group.group()));
+                        group.lag() + " unconsumed in lite topics; " + remedy(group.group(), topic)
+                                + ", or use --ignore-group " + group.group()));
             }
         }
         if (totals.groups().isEmpty()) {
@@ -57,5 +59,11 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
                     String.join(", and ", causes) + ", or use --ignore-topic " + topic));
         }
         return true;
+    }
+
+    private String remedy(String group, String topic) {
+        return GroupPause.isPaused(broker.groups().get(group))
+                ? "the group is paused: " + GroupPauses.remedy(group)
+                : "see 'pharos lite list " + topic + "'";
     }
 }

@@ -49,6 +49,7 @@ public final class GroupAdmin {
      * @param lag unconsumed messages; null if a broker did not respond or the group is broadcasting
      * @param findings stuck queues, duplicate client ids and mixed subscriptions, as Pharos brokers report them
      * @param ordered whether every broker that has the group gives gRPC consumers each queue in order
+     * @param paused whether it is paused on any broker
      */
     public record Group(
             String name,
@@ -59,7 +60,8 @@ public final class GroupAdmin {
             List<QueueLag> queues,
             List<String> findings,
             List<LeftTopic> leftTopics,
-            boolean ordered) {}
+            boolean ordered,
+            boolean paused) {}
 
     /** A group's position in a queue. {@code offset} is null if it has committed none. */
     public record QueueLag(
@@ -72,7 +74,7 @@ public final class GroupAdmin {
 
     /** A line of the group list. */
     public record Summary(
-            String name, int members, @Nullable Long lag, int findings, List<String> topics) {}
+            String name, int members, @Nullable Long lag, int findings, List<String> topics, boolean paused) {}
 
     private record BrokerView(
             GroupState state,
@@ -323,7 +325,24 @@ public final class GroupAdmin {
                 broadcasting ? List.of() : queues,
                 findings,
                 left,
-                ordered);
+                ordered,
+                isPaused(group, views, findings));
+    }
+
+    /** Adds a finding if some brokers still deliver. */
+    private static boolean isPaused(String group, Map<BrokerClient, BrokerView> views, List<String> findings) {
+        List<String> delivering = views.entrySet().stream()
+                .filter(view -> view.getValue().state().groups().contains(group)
+                        && !view.getValue().state().paused().contains(group))
+                .map(view -> view.getKey().name())
+                .toList();
+        boolean isPaused =
+                views.values().stream().anyMatch(view -> view.state().paused().contains(group));
+        if (isPaused && !delivering.isEmpty()) {
+            findings.add("the group is not paused on " + String.join(", ", delivering) + "; pause it again, or "
+                    + GroupPauses.remedy(group));
+        }
+        return isPaused;
     }
 
     private static Summary summary(Group group) {
@@ -337,6 +356,7 @@ public final class GroupAdmin {
                 group.members().size(),
                 group.lag(),
                 group.findings().size(),
-                topics);
+                topics,
+                group.paused());
     }
 }

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,8 @@ public record GroupState(
         Map<String, ConsumerConnections> online,
         OffsetTable offsets,
         Map<String, String> liteParents,
-        Set<String> ordered) {
+        Set<String> ordered,
+        Set<String> paused) {
     /** Reads the selected groups. */
     public static GroupState read(BrokerClient broker, Predicate<String> selected) {
         OffsetTable offsets = broker.offsets();
@@ -41,7 +43,10 @@ public record GroupState(
                 .filter(GroupConfig::consumeMessageOrderly)
                 .map(GroupConfig::name)
                 .collect(Collectors.toSet());
-        return new GroupState(groups, broker.onlineGroups(groups), offsets, liteParents, ordered);
+        Set<String> paused = groups.stream()
+                .filter(group -> GroupPause.isPaused(configs.get(group)))
+                .collect(Collectors.toSet());
+        return new GroupState(groups, broker.onlineGroups(groups), offsets, liteParents, ordered, paused);
     }
 
     /** What the groups consume: the topics in which they have offsets or to which they subscribe. */

@@ -48,7 +48,8 @@ public final class QueueAges {
             List<Queue> queues,
             List<String> findings,
             List<LeftTopic> leftTopics,
-            boolean ordered) {}
+            boolean ordered,
+            boolean paused) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
         return new GroupAdmin(client)
@@ -62,7 +63,8 @@ public final class QueueAges {
                         queues(client, group),
                         group.findings(),
                         group.leftTopics(),
-                        group.ordered()));
+                        group.ordered(),
+                        group.paused()));
     }
 
     private static List<Queue> queues(AdminClient client, Group group) {

@@ -12,38 +12,63 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.message.MessageRecord;
-import java.util.ArrayList;
+import io.pharos.protocol.route.Names;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Drops chosen dead letters, so that they are neither listed nor resent. */
 public final class DeadLetterDrop implements Repair {
     private static final String JOB = "drop dead letters";
 
-    private final AdminClient client;
     private final String group;
-    private final Set<String> wanted;
+    private final Function<LetterQueue, Stream<MessageRecord>> selection;
+    private final boolean isById;
     private final Survey<List<Effect>> letters;
+
+    /** Plans to drop the pending dead letters that a filter selects now. */
+    public DeadLetterDrop(AdminClient client, String group, LetterFilter filter) {
+        this.group = group;
+        isById = false;
+        selection = queue -> queue.pending(filter);
+        new DeadLetters(client).requireGroup(group);
+        Survey<List<Effect>> matches = Survey.of(client, Scope.ALL, this::find);
+        matches.ignoringNameServers().requireComplete();
+        if (matches.value().values().stream().anyMatch(effects -> effects.size() > DropDeadLetters.MAX_PER_QUEUE)) {
+            throw AdminException.rejected("at most " + DropDeadLetters.MAX_PER_QUEUE
+                    + " letters of a broker can be dropped; select fewer, or run 'pharos topic purge "
+                    + Names.DEAD_LETTERS + group + "' with --before");
+        }
+        letters = holders(matches);
+    }
 
     /** Plans to drop the pending dead letters with these unique keys or offset ids. Throws unless each names one. */
     public DeadLetterDrop(AdminClient client, String group, Collection<String> typed) {
         List<String> ids = TypedIds.split(typed);
-        this.client = client;
+        isById = true;
         this.group = group;
         if (ids.isEmpty() || ids.size() > DropDeadLetters.MAX_OFFSETS) {
             throw AdminException.invalid("give from 1 to " + DropDeadLetters.MAX_OFFSETS + " message ids");
         }
         new DeadLetters(client).requireGroup(group);
-        wanted = ids.stream().map(TypedIds::normalize).collect(Collectors.toSet());
+        Set<String> wanted = ids.stream().map(TypedIds::normalize).collect(Collectors.toSet());
         Set<String> found = ConcurrentHashMap.newKeySet();
-        Survey<List<Effect>> matches = Survey.of(client, Scope.ALL, broker -> find(broker, found));
+        // A letter that was resent ahead of the others can be named too.
+        selection = queue -> queue.from(queue.pendingFrom()).filter(letter -> {
+            List<String> matched =
+                    TypedIds.of(letter).stream().filter(wanted::contains).toList();
+            found.addAll(matched);
+            return !matched.isEmpty();
+        });
+        Survey<List<Effect>> matches = Survey.of(client, Scope.ALL, this::find);
         for (String id : ids) {
             if (!found.contains(TypedIds.normalize(id))) {
                 matches.requireComplete();
@@ -51,6 +76,10 @@ public final class DeadLetterDrop implements Repair {
                         "pending dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
             }
         }
+        letters = holders(matches);
+    }
+
+    private Survey<List<Effect>> holders(Survey<List<Effect>> matches) {
         Map<BrokerClient, List<Effect>> holders = new LinkedHashMap<>();
         matches.value().forEach((broker, effects) -> {
             if (!effects.isEmpty()) {
@@ -59,38 +88,48 @@ public final class DeadLetterDrop implements Repair {
             }
         });
         // Every letter was found, so the other members are not needed.
-        letters = new Survey<>(matches.members(), Scope.ALL, holders, List.of());
+        return new Survey<>(matches.members(), Scope.ALL, holders, List.of());
     }
 
-    private List<Effect> find(BrokerClient broker, Set<String> found) {
-        List<Effect> effects = new ArrayList<>();
-        for (QueueCursor cursor : new DeadLetters(client).cursors(broker, group, false)) {
-            while (cursor.hasNext()) {
-                for (MessageRecord record : cursor.next()) {
-                    String id = StoredMessage.idOf(record);
-                    List<String> matched = TypedIds.of(record).stream()
-                            .filter(wanted::contains)
-                            .toList();
-                    if (!matched.isEmpty()) {
-                        found.addAll(matched);
-                        effects.add(new Effect(
-                                broker.name(),
-                                record.topic(),
-                                record.queueId(),
-                                record.queueOffset(),
-                                record.queueOffset() + 1,
-                                1,
-                                id));
-                    }
-                }
-            }
+    private List<Effect> find(BrokerClient broker) {
+        return LetterQueue.read(broker, group).stream()
+                .flatMap(selection)
+                .limit(DropDeadLetters.MAX_PER_QUEUE + 1L)
+                .map(letter -> new Effect(
+                        broker.name(),
+                        letter.topic(),
+                        letter.queueId(),
+                        letter.queueOffset(),
+                        letter.queueOffset() + 1,
+                        1,
+                        StoredMessage.idOf(letter)))
+                .toList();
+    }
+
+    /** One effect for each queue. */
+    private static Collection<Effect> summaries(List<Effect> effects) {
+        Map<Integer, Effect> byQueue = new TreeMap<>();
+        for (Effect letter : effects) {
+            Effect before = byQueue.get(letter.queueId());
+            byQueue.put(
+                    letter.queueId(),
+                    new Effect(
+                            letter.broker(),
+                            letter.topic(),
+                            letter.queueId(),
+                            before == null ? letter.from() : before.from(),
+                            letter.to(),
+                            before == null ? 1 : before.messages() + 1,
+                            null));
         }
-        return effects;
+        return byQueue.values();
     }
 
     @Override
     public List<Effect> preview() {
-        return letters.value().values().stream().flatMap(List::stream).toList();
+        return letters.value().values().stream()
+                .flatMap(effects -> (isById ? effects : summaries(effects)).stream())
+                .toList();
     }
 
     @Override
@@ -100,7 +139,7 @@ public final class DeadLetterDrop implements Repair {
                 letters,
                 (broker, effects) -> Step.of(() -> {
                             // The group's dead letter topic may have been deleted and filled again.
-                            if (!Set.copyOf(find(broker, new HashSet<>())).containsAll(effects)) {
+                            if (!Set.copyOf(find(broker)).containsAll(effects)) {
                                 throw AdminException.rejected(
                                         "the dead letters have changed since the preview; nothing was dropped");
                             }
@@ -115,6 +154,6 @@ public final class DeadLetterDrop implements Repair {
                             }
                             return effects.size() + " dropped";
                         })
-                        .verifiedBy(() -> Collections.disjoint(Set.copyOf(effects), find(broker, new HashSet<>())))));
+                        .verifiedBy(() -> Collections.disjoint(Set.copyOf(effects), find(broker)))));
     }
 }

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -93,6 +96,20 @@ public final class MessageFinder {
                     .forEach(record -> found.offer(broker, record));
             indexed(broker, query, matches, found);
         });
+    }
+
+    /** The message at an offset of a queue; empty if it is gone, or its broker does not let the caller read it. */
+    public Optional<StoredMessage> at(String brokerName, String topic, int queueId, long offset) {
+        return Survey.of(
+                        client,
+                        new Scope(null, List.of(brokerName)),
+                        broker -> new QueueCursor(broker, topic, queueId, offset, offset + 1).next())
+                .value()
+                .values()
+                .stream()
+                .flatMap(List::stream)
+                .findFirst()
+                .map(record -> StoredMessage.of(brokerName, record));
     }
 
     /** The oldest messages in a time range. */
@@ -172,7 +189,7 @@ public final class MessageFinder {
         return Stream.ofNullable(MessageRecord.at(body, 0, body.limit()));
     }
 
-    private static boolean hasKey(MessageRecord record, String key) {
+    static boolean hasKey(MessageRecord record, String key) {
         String keys = MessageProperties.get(record.properties(), MessageProperties.KEYS);
         return keys != null && List.of(keys.split(" ", -1)).contains(key);
     }

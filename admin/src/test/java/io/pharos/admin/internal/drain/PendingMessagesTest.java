@@ -28,7 +28,7 @@ class PendingMessagesTest {
         BrokerSnapshot pharos = new BrokerSnapshot(
                 new KeyValues(address, new TreeMap<>(Map.of("messageDelayLevel", "1s"))),
                 new BrokerRuntime(new KeyValues(address, new TreeMap<>(stats))),
-                new GroupState(Set.of(), Map.of(), new OffsetTable(Map.of()), Map.of(), Set.of()),
+                new GroupState(Set.of(), Map.of(), new OffsetTable(Map.of()), Map.of(), Set.of(), Set.of()),
                 true,
                 Map.of(),
                 Map.of(BrokerSnapshot.REVIVE_PREFIX + "lab", List.of(new QueueRange(0, 10))));

@@ -6,13 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.pause.GroupPause;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,12 @@ import org.snakeyaml.engine.v2.constructor.StandardConstructor;
  *
  * @param members those that the file sets, under their names in the JSON form of {@link GroupConfig}
  * @param attributes null if they stay as they are
+ * @param paused null if it stays as it is
  */
-record GroupSettings(Map<String, Object> members, @Nullable Map<String, String> attributes) {
+record GroupSettings(
+        Map<String, Object> members,
+        @Nullable Map<String, String> attributes,
+        @Nullable Boolean paused) {
     /** A key of the file. A rare one is exported only if it differs from its default. */
     private record Key(String name, String member, Function<YamlValue, Object> read, boolean isRare) {
         static Key rare(String member, Function<YamlValue, Object> read) {
@@ -51,7 +55,7 @@ record GroupSettings(Map<String, Object> members, @Nullable Map<String, String> 
                     "subscriptionDataSet",
                     value -> value.items().stream().map(GroupSettings::tree).toList()));
 
-    static final List<String> KEYS = Stream.concat(TABLE.stream().map(Key::name), Stream.of("attributes"))
+    static final List<String> KEYS = Stream.concat(TABLE.stream().map(Key::name), Stream.of("attributes", "paused"))
             .toList();
 
     private static final Map<String, Object> DEFAULTS = Map.copyOf(membersOf(GroupConfig.of("defaults")));
@@ -64,7 +68,8 @@ record GroupSettings(Map<String, Object> members, @Nullable Map<String, String> 
                 members.put(key.member, value);
             }
         }
-        return new GroupSettings(members, ClusterFileReader.attributes(keys));
+        return new GroupSettings(
+                members, ClusterFileReader.attributes(keys), optional(keys.get("paused"), YamlValue::flag));
     }
 
     private static int integer(YamlValue value) {
@@ -109,6 +114,14 @@ record GroupSettings(Map<String, Object> members, @Nullable Map<String, String> 
         return members;
     }
 
+    /** A file that does not mention the pause must not end one, although it lists the other attributes. */
+    Map<String, String> attributesAfter(GroupConfig before) {
+        Map<String, String> wanted = Objects.requireNonNullElse(attributes, before.attributes());
+        return paused == null && wanted.containsKey(GroupPause.ATTRIBUTE)
+                ? wanted
+                : GroupPause.with(wanted, Objects.requireNonNullElse(paused, GroupPause.isPaused(before)));
+    }
+
     /** Leaves the attributes as they are. */
     GroupConfig applyTo(GroupConfig before) {
         Map<String, Object> merged = membersOf(before);
@@ -125,7 +138,10 @@ record GroupSettings(Map<String, Object> members, @Nullable Map<String, String> 
                 settings.put(key.name, value);
             }
         }
-        settings.put("attributes", new TreeMap<>(group.attributes()));
+        if (GroupPause.isPaused(group)) {
+            settings.put("paused", true);
+        }
+        settings.put("attributes", GroupPause.with(group.attributes(), false));
         return settings;
     }
 

@@ -228,8 +228,8 @@ final class Planner {
         GroupConfig before = existing == null ? GroupConfig.of(name) : existing;
         GroupSettings settings = wanted.on(broker.name());
         GroupConfig request = wanted.source()
-                .checked(() ->
-                        settings.applyTo(before).withAttributes(edits(before.attributes(), settings.attributes())));
+                .checked(() -> settings.applyTo(before)
+                        .withAttributes(edits(before.attributes(), settings.attributesAfter(before))));
         GroupConfig after = wanted.source().checked(() -> request.following(before));
         add(
                 Subject.Type.GROUP.of(name),

@@ -58,9 +58,13 @@ public final class Output {
         } else {
             asText.accept(result.value());
         }
-        result.failures()
-                .forEach(failure -> notice("incomplete, " + failure.target() + " failed: " + failure.detail()));
-        return result.failures().isEmpty() ? ClientCommand.DONE : ClientCommand.FAILED;
+        return missing(result.failures());
+    }
+
+    /** Prints the servers that are missing from a result, and returns the exit code. */
+    public int missing(List<Outcome> failures) {
+        failures.forEach(failure -> notice("incomplete, " + failure.target() + " failed: " + failure.detail()));
+        return failures.isEmpty() ? ClientCommand.DONE : ClientCommand.FAILED;
     }
 
     /** Prints the result of a change on each server and returns the exit code. */

@@ -11,6 +11,10 @@ public abstract class RepairCommand extends DestructiveCommand {
     @Option(names = "--dry-run", order = 98, description = "Shows only the preview.")
     private boolean dryRun;
 
+    protected final boolean isDryRun() {
+        return dryRun;
+    }
+
     /**
      * Previews, confirms and applies a repair, and returns the exit code.
      *

@@ -34,6 +34,8 @@ import picocli.CommandLine.Parameters;
             GroupCommand.Create.class,
             GroupCommand.Update.class,
             GroupCommand.Delete.class,
+            PauseCommand.Pause.class,
+            PauseCommand.Resume.class,
             ResetCommand.class,
             SkipCommand.class,
             ForgetCommand.class
@@ -56,6 +58,9 @@ public final class GroupCommand extends CommandGroup {
                 groups.forEach(group ->
                         table.row(group.name(), group.members(), group.lag(), group.findings(), group.topics()));
                 output().table(table);
+                groups.stream()
+                        .filter(GroupAdmin.Summary::paused)
+                        .forEach(group -> output().line("Group " + group.name() + " is paused."));
             });
         }
     }
@@ -77,7 +82,8 @@ public final class GroupCommand extends CommandGroup {
             Output out = output();
             out.line("Group " + name + ": "
                     + (group.members().isEmpty() ? "offline" : group.members().size() + " online")
-                    + (group.broadcasting() ? ", broadcasting" : "") + (group.ordered() ? ", ordered" : "") + ", lag "
+                    + (group.paused() ? ", paused" : "") + (group.broadcasting() ? ", broadcasting" : "")
+                    + (group.ordered() ? ", ordered" : "") + ", lag "
                     + Objects.toString(group.lag(), "unknown"));
             group.subscriptions().forEach((topic, expression) -> out.line("Subscription: " + topic + " " + expression));
             group.findings().forEach(finding -> out.line("Finding: " + finding));

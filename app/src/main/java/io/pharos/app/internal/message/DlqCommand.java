@@ -1,10 +1,14 @@
 package io.pharos.app.internal.message;
 
+import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.message.DeadLetterDrop;
+import io.pharos.admin.internal.message.DeadLetterResend;
 import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.message.LetterFilter;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
-import io.pharos.app.internal.cli.DestructiveCommand;
 import io.pharos.app.internal.cli.RepairCommand;
 import io.pharos.app.internal.cli.Table;
 import java.io.IOException;
@@ -12,15 +16,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verbs of {@code pharos dlq}. */
 @Command(
         name = "dlq",
-        description = "Lists, resends and drops dead letters.",
-        subcommands = {DlqCommand.ListAll.class, DlqCommand.Resend.class, DlqCommand.Drop.class})
+        description = "Lists, exports, resends and drops dead letters.",
+        subcommands = {DlqCommand.ListAll.class, DlqCommand.Export.class, DlqCommand.Resend.class, DlqCommand.Drop.class
+        })
 public final class DlqCommand extends CommandGroup {
+    private static final String CONDITIONS = "--from, --to, --topic, --tag, --key and --cause";
+
     @Command(
             name = "list",
             description = "Counts the dead letters of all groups, or lists the pending ones of a group.")
@@ -31,14 +39,20 @@ public final class DlqCommand extends CommandGroup {
         @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages. Default: 32.")
         private int limit = 32;
 
+        @Mixin
+        private LetterOptions letters = new LetterOptions();
+
         @Override
         protected int run() {
             DeadLetters deadLetters = new DeadLetters(admin());
             if (group != null) {
                 return output().report(
                                 "messages",
-                                deadLetters.list(group, limit),
+                                deadLetters.list(group, letters.get(), limit),
                                 messages -> MessageText.table(output(), messages, limit));
+            }
+            if (!letters.get().isAll()) {
+                throw usage("give the GROUP whose dead letters to select");
             }
             return output().report("groups", deadLetters.counts(), counts -> {
                 Table table = new Table("GROUP", "BROKER", "PENDING", "STORED");
@@ -48,22 +62,45 @@ public final class DlqCommand extends CommandGroup {
         }
     }
 
+    @Command(name = "export", description = "Prints a group's pending dead letters whole, each as one line of JSON.")
+    static final class Export extends ClientCommand {
+        @Parameters(paramLabel = "GROUP", description = "The consumer group.")
+        private String group = "";
+
+        @Mixin
+        private LetterOptions letters = new LetterOptions();
+
+        @Override
+        protected int run() {
+            List<Outcome> failures = new DeadLetters(admin()).export(group, letters.get(), letter -> {
+                output().json(letter);
+                if (commandLine().getOut().checkError()) {
+                    throw AdminException.rejected("the export is incomplete, because its output cannot be written");
+                }
+            });
+            return output().missing(failures);
+        }
+    }
+
     @Command(name = "drop", description = "Previews and then drops chosen dead letters, which can no longer be resent.")
     static final class Drop extends RepairCommand {
         @Parameters(paramLabel = "GROUP", description = "The consumer group.")
         private String group = "";
 
-        @Option(
-                names = "--id",
-                required = true,
-                split = ",",
-                paramLabel = "ID",
-                description = "A pending dead letter. Repeatable.")
+        @Option(names = "--id", split = ",", paramLabel = "ID", description = "A pending dead letter. Repeatable.")
         private List<String> ids = new ArrayList<>();
+
+        @Mixin
+        private LetterOptions letters = new LetterOptions();
 
         @Override
         protected int run() throws IOException {
-            DeadLetterDrop drop = new DeadLetterDrop(admin(), group, ids);
+            if (ids.isEmpty() == letters.get().isAll()) {
+                throw usage("give either --id, or any of " + CONDITIONS);
+            }
+            DeadLetterDrop drop = ids.isEmpty()
+                    ? new DeadLetterDrop(admin(), group, letters.get())
+                    : new DeadLetterDrop(admin(), group, ids);
             return repair(
                     drop,
                     "These letters can no longer be listed or resent.",
@@ -72,11 +109,11 @@ public final class DlqCommand extends CommandGroup {
     }
 
     @Command(name = "resend", description = "Redelivers a group's pending dead letters to that group only.")
-    static final class Resend extends DestructiveCommand {
+    static final class Resend extends RepairCommand {
         @Parameters(paramLabel = "GROUP", description = "The consumer group.")
         private String group = "";
 
-        @Option(names = "--id", paramLabel = "ID", description = "Resends only this message, which stays pending.")
+        @Option(names = "--id", paramLabel = "ID", description = "Resends only this message.")
         private @Nullable String id;
 
         @Option(
@@ -85,13 +122,30 @@ public final class DlqCommand extends CommandGroup {
                         "For a lite group: resends although the other groups of its parent receive the messages too.")
         private boolean allGroups;
 
+        @Option(names = "--rate", paramLabel = "N", description = "At most this many letters per second.")
+        private int rate = DeadLetterResend.UNLIMITED;
+
+        @Mixin
+        private LetterOptions letters = new LetterOptions();
+
         @Override
         protected int run() throws IOException {
-            DeadLetters deadLetters = new DeadLetters(admin(), allGroups);
-            deadLetters.requireGroup(group);
-            confirm("resend " + (id == null ? "all pending dead letters" : "dead letter " + id) + " to group " + group);
-            return output().outcomes(
-                            id == null ? deadLetters.resendAll(group) : List.of(deadLetters.resend(group, id)));
+            DeadLetterResend resend = new DeadLetterResend(admin(), group, allGroups);
+            LetterFilter filter = letters.get();
+            if (id != null) {
+                if (!filter.isAll() || isDryRun()) {
+                    throw usage("--id cannot be combined with --dry-run, " + CONDITIONS);
+                }
+                new DeadLetters(admin()).requireGroup(group);
+                confirm("resend dead letter " + id + " to group " + group);
+                return output().outcomes(List.of(resend.one(id)));
+            }
+            Repair plan = resend.plan(filter, rate);
+            if (!filter.isAll() || isDryRun()) {
+                return repair(plan, "The group receives these letters again.", "resend them to group " + group);
+            }
+            confirm("resend all pending dead letters to group " + group);
+            return output().outcomes(plan.apply());
         }
     }
 }

@@ -93,4 +93,12 @@ public final class Retries {
     void deleted(Topic topic) {
         waiting.removeIf(retry -> topic.queues().contains(retry.failed().origin()));
     }
+
+    /** As {@link #resend}, for the dead letters of one message. */
+    public void resend(Message message, Predicate<Queue> exists, long now) {
+        deadLetters.stream()
+                .filter(failed -> failed.message().equals(message))
+                .forEach(failed -> waiting.add(new Retry(failed, 0, now, exists.test(failed.origin()))));
+        drop(message);
+    }
 }

@@ -23,6 +23,7 @@ public enum Rule {
     RETRY("A retry or a resent dead letter reaches its group.", "start/concepts.md"),
     NO_OTHER_RETRY("A retry topic delivers only what its group is owed.", "reference/compatibility.md"),
     DEAD_LETTERS("A message without retries left is a dead letter until it is resent.", "start/cli.md"),
+    PAUSE("A paused group receives nothing.", "operations/repairs.md"),
     REPAIR("A repair does what its preview has shown, and nothing else.", "operations/repairs.md"),
     LAG("A group's offsets and lag show what it is owed.", "start/concepts.md"),
     TOPIC("A topic's description and route show its settings and messages.", "start/cli.md"),

@@ -3,11 +3,14 @@ package io.pharos.app.generated.step;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.TopicForgetting;
 import io.pharos.admin.internal.message.DeadLetterDrop;
+import io.pharos.admin.internal.message.DeadLetterResend;
 import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.message.LetterFilter;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicPurge;
@@ -22,6 +25,7 @@ import io.pharos.app.generated.model.Topic;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -163,6 +167,72 @@ public final class RepairSteps {
             World.succeed(drop.apply());
             world.model.group(group).retries().drop(letter);
             new ViewSteps.ListDeadLetters(group).run(world);
+        }
+    }
+
+    /** {@code pharos dlq resend --key}. */
+    public record ResendByKey(String group, int age) implements Step {
+        @Override
+        public String sentence() {
+            return "Resend " + Picks.text(age, "dead letter") + " of " + group + " by its key";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return new DropLetter(group, age).isPossible(world);
+        }
+
+        @Override
+        public void run(World world) {
+            Message letter = Picks.pick(new DropLetter(group, age).letters(world), age);
+            world.note(letter);
+            LetterFilter filter = new LetterFilter(null, null, null, null, Messages.keyOf(letter), null);
+            World.succeed(new DeadLetterResend(world.admin(), group, false)
+                    .plan(filter, DeadLetterResend.UNLIMITED)
+                    .apply());
+            world.model.group(group).retries().resend(letter, world.model::exists, world.model.now());
+            new ViewSteps.ListDeadLetters(group).run(world);
+        }
+    }
+
+    /** {@code pharos group pause} and {@code resume}. The read in between must leave no trace in the one after them. */
+    public record ReadAroundPause(String group, QueueRef queue) implements Step.InQueue {
+        @Override
+        public String sentence() {
+            return "Pause " + group + ", let it read " + queue + ", resume it, and let it read again";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group) && world.isRouted(queue) && world.areAllUp();
+        }
+
+        @Override
+        public void run(World world) {
+            Group reader = world.model.group(group);
+            if (reader.pops()) {
+                PopSteps.Popping popping = new PopSteps.Popping(world, group, queue, false);
+                whilePaused(
+                        world,
+                        () -> world.popConsumer(group, queue.topic(), queue.broker())
+                                .pop(queue.id(), 1, 2));
+                popping.pop(1, 2);
+            } else {
+                Queue target = world.model.queue(queue);
+                whilePaused(
+                        world,
+                        () -> world.client(PullSteps.owner(world, reader, 1, target))
+                                .pull(queue, 1)
+                                .deliveries());
+                PullSteps.pull(world, reader, 1, target, 1);
+            }
+        }
+
+        private void whilePaused(World world, Supplier<List<?>> read) {
+            World.succeed(new GroupPauses(world.admin()).set(Scope.ALL, group, true));
+            List<?> received = read.get();
+            Rule.PAUSE.check(received.isEmpty(), () -> "it has received " + received);
+            World.succeed(new GroupPauses(world.admin()).set(Scope.ALL, group, false));
         }
     }
 

@@ -31,6 +31,7 @@ public final class LongPolls implements ArrivalListener {
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicBoolean started = new AtomicBoolean();
     private final ExtensionPoint<ReadLimits> limits = new ExtensionPoint<>(ReadLimits.class);
+    private final ExtensionPoint<PausedGroups> paused = new ExtensionPoint<>(PausedGroups.class);
     private volatile boolean released;
 
     public LongPolls(QueueSource source, Clock clock) {
@@ -54,6 +55,15 @@ public final class LongPolls implements ArrivalListener {
 
     public ReadLimits limits() {
         return limits.orElse(ReadLimits.NONE);
+    }
+
+    public ExtensionPoint<PausedGroups> pausedPoint() {
+        return paused;
+    }
+
+    /** Whether a group must get no messages. A poll that waits for this reason asks again at each sweep. */
+    public boolean isPaused(String group) {
+        return paused.orElse(PausedGroups.NONE).contains(group);
     }
 
     /** Creates the quota of one kind of request, within the memory budget. */

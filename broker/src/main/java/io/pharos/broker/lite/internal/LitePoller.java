@@ -56,6 +56,7 @@ final class LitePoller {
     private long nextVisibleAt;
     private boolean scheduled;
     private boolean closed;
+    private boolean sawPause;
 
     LitePoller(LiteContext context, String group, String topic, boolean wildcard) {
         this.context = context;
@@ -82,7 +83,7 @@ final class LitePoller {
                     .filter(inbox.waiting::remove)
                     .ifPresent(oldest -> oldest.result().complete(LitePopped.NOTHING));
         }
-        if (poll.request().awaitOnly() || !repeat(poll, inbox)) {
+        if (poll.request().awaitOnly() || isPaused() || !repeat(poll, inbox)) {
             inbox.waiting.add(poll);
             serve(inbox);
         }
@@ -192,7 +193,7 @@ final class LitePoller {
     }
 
     private void serve(Inbox inbox) {
-        while (!inbox.isEmpty() && !inbox.waiting.isEmpty()) {
+        while (!inbox.isEmpty() && !inbox.waiting.isEmpty() && !isPaused()) {
             LitePoll poll = inbox.waiting.remove();
             if (!poll.isWanted()) {
                 poll.result().complete(LitePopped.NOTHING);
@@ -214,6 +215,12 @@ final class LitePoller {
         if (newest != null && newest.isOverdue(context.clock().monotonicNanos())) {
             inbox.waiting.removeLast().result().complete(LitePopped.NOTHING);
         }
+    }
+
+    private boolean isPaused() {
+        boolean isPaused = context.polls().isPaused(group);
+        sawPause |= isPaused;
+        return isPaused;
     }
 
     private @Nullable ReadPacer pacerOf(Inbox inbox) {
@@ -350,6 +357,10 @@ final class LitePoller {
 
     /** Notices expired leases, tries stalled names again, and ends overdue polls. */
     void tick() {
+        if (sawPause && !isPaused()) {
+            sawPause = false;
+            due.addAll(inboxes.values());
+        }
         synchronized (context.state()) {
             Parent parent = context.state().view(topic);
             if (context.clock().wallMillis() >= nextVisibleAt) {

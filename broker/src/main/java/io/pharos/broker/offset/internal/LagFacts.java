@@ -35,8 +35,8 @@ public interface LagFacts {
         return Set.of();
     }
 
-    /** The number of dropped dead letters at or after an offset. */
-    default long droppedFrom(String topic, int queueId, long offset) {
+    /** The number of dropped dead letters at or after an offset. For the group of resends, it includes the resent ones. */
+    default long droppedFrom(String group, String topic, int queueId, long offset) {
         return 0;
     }
 }

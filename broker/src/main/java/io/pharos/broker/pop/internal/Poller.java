@@ -64,6 +64,7 @@ final class Poller implements LongPoll {
     private volatile boolean hasOrderedPolls;
     private volatile boolean mustAlign = true;
     private volatile boolean stopped;
+    private volatile boolean sawPause;
     private volatile @Nullable ReadPacer pacer;
 
     // Used only by the running thread.
@@ -184,6 +185,10 @@ final class Poller implements LongPoll {
     /** Also retires the poller if it has no work. */
     @Override
     public void expire(long nowNanos) {
+        if (sawPause && !context.polls().isPaused(key.group())) {
+            sawPause = false;
+            wake();
+        }
         List<Poll> overdue = new ArrayList<>();
         boolean idle;
         synchronized (this) {
@@ -276,7 +281,7 @@ final class Poller implements LongPoll {
                 return passOn(poll, ThreadKind.DISK);
             }
             if (poll.notifyOnly()) {
-                return notifyOrHold(poll, all);
+                return holdIfPaused(poll) || notifyOrHold(poll, all);
             }
             mustAlign = false;
             alignedNanos = nowNanos;
@@ -284,7 +289,7 @@ final class Poller implements LongPoll {
                 return false;
             }
         }
-        return pop(poll, thread, all);
+        return holdIfPaused(poll) || pop(poll, thread, all);
     }
 
     private List<GroupQueue> queuesOf(Poll poll) {
@@ -307,6 +312,16 @@ final class Poller implements LongPoll {
         return PopMode.of(context.rules().settingsOf(key.group())).broadcast()
                 ? context.state().instances().contains(key.instance())
                 : key.instance() == GroupQueue.SHARED;
+    }
+
+    /** It follows the alignment, so that a consumer that starts during a pause is owed what arrives from then on. */
+    private boolean holdIfPaused(Poll poll) {
+        boolean isPaused = context.polls().isPaused(key.group());
+        if (isPaused) {
+            sawPause = true;
+            hold(poll);
+        }
+        return isPaused;
     }
 
     /** Returns false if the poller pauses until the queues are aligned. */

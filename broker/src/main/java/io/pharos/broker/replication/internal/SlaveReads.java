@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Interceptor;
 import io.pharos.store.MessageStore;
@@ -50,17 +51,19 @@ public record SlaveReads(
         }
         // A master may become a slave while the pull waits.
         String generation = before == null ? positions.generation(pull.topic()) : before;
-        return response.thenCompose(reply -> withinGeneration(pull, generation, reply))
+        return response.thenCompose(reply -> checkedAgainstState(pull, generation, reply))
                 .thenCompose(reply -> adapt(pull, exchange, reply));
     }
 
-    /** A slave's queues are ahead of its state, so it can read a recreated topic before it has applied the deletion. */
-    private CompletionStage<Reply> withinGeneration(PullMessage pull, String generation, Reply reply) {
+    /** A slave's queues are ahead of its state, so it can read messages that follow a deletion or a pause that it has not applied yet. */
+    private CompletionStage<Reply> checkedAgainstState(PullMessage pull, String generation, Reply reply) {
         if (reply.code() != ResponseCode.SUCCESS || offsets.isMaster() || state.problem() != null) {
             return CompletableFuture.completedFuture(reply);
         }
         return state.appliedTo(store.log().confirmed()).handle((applied, failure) -> {
-            if (failure == null && generation.equals(positions.generation(pull.topic()))) {
+            if (failure == null
+                    && generation.equals(positions.generation(pull.topic()))
+                    && !GroupPause.isPaused(groups.find(pull.consumerGroup()))) {
                 return reply;
             }
             Optional.ofNullable(reply.lent()).ifPresent(LentBody::release);

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
+import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -44,6 +45,8 @@ final class GroupApi {
                                         .preview(),
                                 List.of())));
         routes.change(HandlerType.POST, "/api/groups/{group}/reset", this::reset);
+        routes.change(HandlerType.POST, "/api/groups/{group}/pause", input -> setPaused(input, true));
+        routes.change(HandlerType.POST, "/api/groups/{group}/resume", input -> setPaused(input, false));
         routes.change(HandlerType.POST, "/api/groups", this::create);
         routes.change(HandlerType.PATCH, "/api/groups/{group}", this::update);
         routes.change(HandlerType.DELETE, "/api/groups/{group}", this::delete);
@@ -63,6 +66,10 @@ final class GroupApi {
             throw new ApiException(400, null, "give at least one setting to change");
         }
         return new GroupAdmin(writer).update(scope(input), input.path("group"), change);
+    }
+
+    private List<Outcome> setPaused(Input input, boolean paused) {
+        return new GroupPauses(writer).set(scope(input.allow("cluster")), input.path("group"), paused);
     }
 
     private static GroupChange settings(Input input) {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.javalin.http.HandlerType;
 import io.pharos.admin.internal.json.ResultJson;
-import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.admin.internal.message.MessagePreview;
 import io.pharos.admin.internal.message.MessageTracer;
@@ -31,10 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Finds, follows and sends messages, and lists and resends dead letters. */
+/** Finds, follows and sends messages. */
 final class MessageApi {
-    private static final int DEFAULT_LIMIT = 50;
-    private static final int MAX_LIMIT = 200;
+    static final int DEFAULT_LIMIT = 50;
+    static final int MAX_LIMIT = 200;
     private static final int MAX_WAIT_SECONDS = 20;
 
     private final AdminClient reader;
@@ -55,8 +54,7 @@ final class MessageApi {
         routes.read("/api/topics/{topic}/trace", input -> exclusively(() -> trace(input)));
         routes.readByPost("/api/topics/{topic}/tail", input -> exclusively(() -> tail(input)));
         routes.change(HandlerType.POST, "/api/topics/{topic}/messages", this::send);
-        routes.read("/api/groups/{group}/dead-letters", input -> exclusively(() -> deadLetters(input)));
-        routes.change(HandlerType.POST, "/api/groups/{group}/dead-letters/resend", this::resend);
+        new DeadLetterApi(reader, writer, this).register(routes);
     }
 
     private Object find(Input input) {
@@ -130,20 +128,6 @@ final class MessageApi {
         return List.of(new Outcome(receipt.queue().brokerName(), true, receipt.messageId()));
     }
 
-    private Object deadLetters(Input input) {
-        int limit = input.allow("limit").integer("limit", 1, MAX_LIMIT, DEFAULT_LIMIT);
-        return report(new DeadLetters(reader).list(input.path("group"), limit), MessagePreview::of);
-    }
-
-    private List<Outcome> resend(Input input) {
-        DeadLetters deadLetters = new DeadLetters(writer);
-        String group = input.allow("id").path("group");
-        // An empty id must not mean "all".
-        return input.has("id")
-                ? List.of(deadLetters.resend(group, input.required("id")))
-                : deadLetters.resendAll(group);
-    }
-
     private static Message build(String field, Supplier<Message> step) {
         try {
             return step.get();
@@ -152,14 +136,14 @@ final class MessageApi {
         }
     }
 
-    private static Object report(Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
+    static Object report(Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
         return Routes.report(
                 "messages",
                 found.map(messages ->
                         messages.stream().map(preview).map(MessageApi::json).toList()));
     }
 
-    private static Map<String, Object> json(MessagePreview preview) {
+    static Map<String, Object> json(MessagePreview preview) {
         Map<String, Object> fields = ResultJson.components(preview.message());
         fields.put("bodyBytes", preview.bodyBytes());
         fields.put("truncated", preview.truncated());
@@ -167,7 +151,7 @@ final class MessageApi {
         return fields;
     }
 
-    private Object exclusively(Supplier<Object> search) {
+    Object exclusively(Supplier<Object> search) {
         try {
             if (!searches.tryAcquire(MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
                 throw new ApiException(503, null, "other message searches are running; try again");

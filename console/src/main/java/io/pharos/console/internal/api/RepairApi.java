@@ -6,7 +6,8 @@ import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.TopicForgetting;
-import io.pharos.admin.internal.message.DeadLetterDrop;
+import io.pharos.admin.internal.message.MessageFinder;
+import io.pharos.admin.internal.message.MessagePreview;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Purges topics, skips messages, drops dead letters, and makes groups forget topics. A GET previews what a POST does. */
+/** Purges topics, skips messages, and makes groups forget topics. A GET previews what a POST does. */
 final class RepairApi {
     private final AdminClient writer;
 
@@ -37,7 +38,7 @@ final class RepairApi {
             return input.has("previewed") ? plan.applyWithin(input.offsets("previewed")) : plan.apply();
         });
         String skip = "/api/groups/{group}/skip";
-        routes.read(skip, input -> preview(skip(input)));
+        routes.read(skip, input -> withMessage(writer, skip(input)));
         routes.change(HandlerType.POST, skip, input -> {
             // Without it, a repeated request would skip the next message too.
             input.required("offset");
@@ -46,7 +47,6 @@ final class RepairApi {
             return plan.apply();
         });
         register(routes, "/api/groups/{group}/forget", this::forget);
-        register(routes, "/api/groups/{group}/dead-letters/drop", this::drop);
     }
 
     private static void register(Routes routes, String path, Function<Input, Repair> planner) {
@@ -61,7 +61,7 @@ final class RepairApi {
         }
     }
 
-    private static Object preview(Repair repair) {
+    static Object preview(Repair repair) {
         return Routes.report("preview", new Partial<>(repair.preview(), List.of()));
     }
 
@@ -93,8 +93,15 @@ final class RepairApi {
                 writer, wholeCluster(input), new GroupTopic(input.path("group"), input.required("topic")));
     }
 
-    private Repair drop(Input input) {
-        return new DeadLetterDrop(
-                writer, input.path("group"), input.allow("ids").list("ids"));
+    /** A preview with the first message that it concerns, so that nobody removes one unseen. */
+    static Object withMessage(AdminClient client, Repair repair) {
+        List<Repair.Effect> effects = repair.preview();
+        List<Map<String, Object>> first = effects.stream()
+                .limit(1)
+                .flatMap(at -> new MessageFinder(client).at(at.broker(), at.topic(), at.queueId(), at.from()).stream())
+                .map(MessagePreview::of)
+                .map(MessageApi::json)
+                .toList();
+        return Map.of("preview", effects, "messages", first, "failures", List.of());
     }
 }

@@ -200,6 +200,21 @@ export const chinese = {
     "Dark theme": "深色模式",
     "dead letter": "死信",
     "Dead letters": "死信",
+    "Dead letters that can no longer be resent: {0}. The first is shown below.":
+        "将无法再重发的死信：{0} 条。下方显示第一条。",
+    "Dead letters that the group receives again: {0}.": "消费组将再次收到的死信：{0} 条。",
+    Cause: "失败原因",
+    Export: "导出",
+    "Drop selected": "丢弃所选",
+    "Resend selected": "重新发送所选",
+    "Dropped the dead letters": "已丢弃这些死信",
+    "Letters per second": "每秒条数",
+    "Empty for no limit.": "留空表示不限速。",
+    "No dead letter matches": "没有符合条件的死信",
+    "The export may lack letters, because a server did not respond.": "有服务器未响应，导出的死信可能不完整。",
+    "The consumers receive messages again.": "消费者将重新收到消息。",
+    "The consumers keep running, and receive no further messages. Retention does not wait for them.":
+        "消费者保持运行，但不再收到消息。消息仍会按保留时间过期。",
     "Deadline in minutes": "时限（分钟）",
     "Delayed messages": "延迟消息",
     "Delayed messages moved: {0}": "已转移的延迟消息：{0} 条",
@@ -322,8 +337,7 @@ export const chinese = {
     "Only an operator can make changes.": "只有操作员可以进行修改。",
     "Only group {0} receives all pending dead letters again. They leave this list.":
         "只有消费者组 {0} 会再次收到所有待处理的死信。它们将从此列表中移除。",
-    "Only group {0} receives this message again. It stays in this list.":
-        "只有消费者组 {0} 会再次收到这条消息。它仍保留在此列表中。",
+    "Only group {0} receives this message again.": "只有消费组 {0} 会再次收到这条消息。",
     Open: "打开",
     operator: "操作员",
     "Optional.": "可选。",

@@ -18,9 +18,12 @@ import java.util.List;
  */
 public record DropDeadLetters(String group, int queueId, List<Long> offsets) implements DeclaredRequest {
     public static final RequestSpec<DropDeadLetters> SPEC =
-            new RequestSpec<>(31_253, "DROP_DEAD_LETTERS", DropDeadLetters::decode);
+            new RequestSpec<>(31_253, "DROP_DEAD_LETTERS", command -> decode("DROP_DEAD_LETTERS", command));
 
     public static final int MAX_OFFSETS = 1_000;
+
+    /** The most dropped letters of one queue, and the most resent ones. It bounds the cost of a change. */
+    public static final int MAX_PER_QUEUE = 100_000;
 
     /** The group's dead letter topic. */
     public String topic() {
@@ -32,12 +35,12 @@ public record DropDeadLetters(String group, int queueId, List<Long> offsets) imp
         return ByteBuffer.wrap(Numbers.encode(offsets));
     }
 
-    private static DropDeadLetters decode(Command command) {
-        FieldReader fields = new FieldReader(SPEC.name(), command.ext());
+    static DropDeadLetters decode(String name, Command command) {
+        FieldReader fields = new FieldReader(name, command.ext());
         return new DropDeadLetters(
                 fields.text("consumerGroup"),
                 (int) fields.number("queueId", 0, Integer.MAX_VALUE),
-                Numbers.decode(SPEC.name(), command.body(), MAX_OFFSETS));
+                Numbers.decode(name, command.body(), MAX_OFFSETS));
     }
 
     @Override

@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
  * A pull or commit whose offset continues earlier pulls, as opposed to a seek. If the queue has lost that offset since, the master
  * moves the consumer back and ignores the commit. Apache RocketMQ ignores the field.
  *
- * @param logId the queue's generation, from the last response of a master
+ * @param logId the queue's generation, from the last response that named one
  */
 public record ContinuedPull(Request request, String logId) implements Request {
-    /** In the request, and in a master's response to a {@link PullMessage#BULK} pull. */
+    /** In the request, and in the response to a {@link PullMessage#BULK} pull. */
     public static final String LOG_ID = "pharosLogId";
 
     /** In a commit, the generation of an offset that the consumer has chosen. A pull leaves the field out instead. */

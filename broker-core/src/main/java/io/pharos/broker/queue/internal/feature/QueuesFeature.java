@@ -21,6 +21,7 @@ public final class QueuesFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.extensionPoint(polls.limitsPoint());
+        broker.extensionPoint(polls.pausedPoint());
         broker.onArrival(polls);
         broker.onStart(() -> polls.start(timer));
         broker.onStop(StopStage.RELEASE, report -> polls.releaseAll());

@@ -5,12 +5,12 @@ import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.internal.LagFacts;
-import io.pharos.broker.retry.internal.DroppedLetters;
+import io.pharos.broker.retry.internal.ResentLetters;
 import io.pharos.protocol.broker.LiteGroup;
 import java.util.Set;
 
 /** The facts about lag that a broker's other features know. */
-record BrokerLagFacts(Clients clients, Groups groups, DroppedLetters dropped, ExtensionPoint<LagFacts.Pops> popFeature)
+record BrokerLagFacts(Clients clients, Groups groups, ResentLetters letters, ExtensionPoint<LagFacts.Pops> popFeature)
         implements LagFacts {
     @Override
     public Pops pops() {
@@ -29,7 +29,7 @@ record BrokerLagFacts(Clients clients, Groups groups, DroppedLetters dropped, Ex
     }
 
     @Override
-    public long droppedFrom(String topic, int queueId, long offset) {
-        return dropped.countFrom(topic, queueId, offset);
+    public long droppedFrom(String group, String topic, int queueId, long offset) {
+        return letters.notOwedFrom(group, topic, queueId, offset);
     }
 }

@@ -30,7 +30,7 @@ import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.pull.Pulling;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
-import io.pharos.broker.retry.internal.DroppedLetters;
+import io.pharos.broker.retry.internal.ResentLetters;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.protocol.broker.CloneGroupOffset;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
@@ -79,7 +79,7 @@ public final class ProgressFeature implements Feature {
             Pulling pulling,
             Statistics statistics,
             Groups groups,
-            DroppedLetters dropped) {
+            ResentLetters letters) {
         clock = context.clock();
         offsetsFeature = offsets;
         config = context.config().get();
@@ -102,7 +102,7 @@ public final class ProgressFeature implements Feature {
                 statistics,
                 config.identity(),
                 clock,
-                new BrokerLagFacts(clients.registry(), groups, dropped, pops));
+                new BrokerLagFacts(clients.registry(), groups, letters, pops));
     }
 
     @Override

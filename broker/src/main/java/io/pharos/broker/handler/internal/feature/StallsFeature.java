@@ -21,6 +21,7 @@ import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetGroupLag.Queue;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.GetStalls.Stall;
+import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Handler;
@@ -74,8 +75,10 @@ public final class StallsFeature implements Feature {
         RequestTable.Builder table = broker.requests(query(GetStalls.SPEC).onGroup(GetStalls::group))
                 .onEventLoop(
                         GetStalls.SPEC,
-                        Handler.answering((request, exchange) ->
-                                Reply.ok(GetStalls.encode(found.getOrDefault(request.group(), List.of())))));
+                        Handler.answering((request, exchange) -> Reply.ok(GetStalls.encode(
+                                isPaused(request.group())
+                                        ? List.of()
+                                        : found.getOrDefault(request.group(), List.of())))));
         broker.metrics(metrics -> metrics.gauge(
                 "pharos_stalled_queues",
                 "Queues in which a group's running consumers make no progress.",
@@ -84,6 +87,10 @@ public final class StallsFeature implements Feature {
             table.intercept(PullMessage.SPEC.code(), redirects).intercept(PullMessage.LITE.code(), redirects);
             broker.onStart(() -> context.background().every(timeout.dividedBy(SCANS_PER_TIMEOUT), this::scan));
         }
+    }
+
+    private boolean isPaused(String group) {
+        return GroupPause.isPaused(repairs.groups().find(group));
     }
 
     private void scan() {
@@ -126,7 +133,7 @@ public final class StallsFeature implements Feature {
 
         private void tryCheck(String name, String topic, boolean pops, boolean commits) {
             try {
-                if (!topic.startsWith(Names.RETRY) && queues <= MAX_QUEUES) {
+                if (!topic.startsWith(Names.RETRY) && queues <= MAX_QUEUES && !isPaused(name)) {
                     check(name, topic, pops, commits);
                 }
             } catch (RequestFailed | UncheckedIOException unreadable) {

@@ -6,10 +6,12 @@ import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.retry.internal.DroppedLetters;
-import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.retry.internal.LetterSet;
+import io.pharos.broker.retry.internal.ResentLetters;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.frame.Quoted;
@@ -17,35 +19,43 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.GetResentLetters;
+import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import io.pharos.store.QueueName;
+import io.pharos.store.StoreRefused;
 import java.io.IOException;
 
-/** Lets operators drop single dead letters. */
+/** Lets operators drop chosen dead letters, or mark them as resent. */
 public final class DeadLettersFeature implements Feature {
     /** An entry, and its copies while a snapshot is written. */
     private static final int RETAINED_PER_LETTER = 32;
 
     private final DroppedLetters dropped = new DroppedLetters();
+    private final ResentLetters resent = new ResentLetters(dropped);
+    private final Offsets offsets;
     private final StorageFeature storage;
     private final Topics topics;
     private final MemoryAccount memory;
-    private final ChangeLog log;
 
-    public DeadLettersFeature(FeatureContext context, StorageFeature storage, Topics topics) {
+    public DeadLettersFeature(FeatureContext context, StorageFeature storage, Topics topics, Offsets offsets) {
+        this.offsets = offsets;
         this.storage = storage;
         this.topics = topics;
-        log = storage.state().changesOf(dropped);
         memory = context.memory()
                 .open("dropped_dead_letters", MemoryBudget.Kind.STORED, RETAINED_PER_LETTER)
-                .countBy(dropped::size);
+                .countBy(() -> dropped.size() + resent.size());
     }
 
     public DroppedLetters dropped() {
         return dropped;
+    }
+
+    public ResentLetters resent() {
+        return resent;
     }
 
     @Override
@@ -53,10 +63,46 @@ public final class DeadLettersFeature implements Feature {
         broker.state(dropped);
         broker.requests(RequestDescriptor.operator(DropDeadLetters.SPEC, Action.DELETE)
                         .onTopic(DropDeadLetters::topic))
-                .on(broker.pool(Pool.ADMIN), DropDeadLetters.SPEC, Handler.answering(this::drop));
+                .on(
+                        broker.pool(Pool.ADMIN),
+                        DropDeadLetters.SPEC,
+                        Handler.answering((request, exchange) -> add(dropped, request, 0, exchange)));
+        broker.state(resent);
+        // These are the rights that reading and resending the letters take.
+        broker.requests(
+                        RequestDescriptor.client(MarkResentLetters.SPEC, Action.SUB)
+                                .on(
+                                        mark -> mark.letters().group(),
+                                        mark -> mark.letters().topic()),
+                        RequestDescriptor.client(GetResentLetters.SPEC, Action.SUB)
+                                .onTopic(GetResentLetters::topic)
+                                .onAnyReplica())
+                .on(broker.pool(Pool.ADMIN), MarkResentLetters.SPEC, Handler.answering(this::mark))
+                .on(broker.pool(Pool.ADMIN), GetResentLetters.SPEC, Handler.answering(this::listResent));
     }
 
-    private Reply drop(DropDeadLetters request, Exchange exchange) {
+    private Reply listResent(GetResentLetters request, Exchange exchange) {
+        return Reply.ok(GetResentLetters.encode(resent.offsetsFrom(new QueueName(request.topic(), request.queueId()), 0)
+                .boxed()
+                .toList()));
+    }
+
+    private Reply mark(MarkResentLetters request, Exchange exchange) {
+        DropDeadLetters letters = request.letters();
+        long passed = offsets.find(MarkResentLetters.RESEND_GROUP, letters.topic(), letters.queueId())
+                .orElse(0);
+        Reply reply = add(resent, letters, passed, exchange);
+        try {
+            // A tool sends no offsets first, to be sure that it can mark what it resends.
+            storage.state().requireLevel(resent);
+        } catch (StoreRefused refused) {
+            throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "change not stored: " + refused.getMessage());
+        }
+        return reply;
+    }
+
+    /** The set needs no entries before {@code neededFrom}. */
+    private Reply add(LetterSet set, DropDeadLetters request, long neededFrom, Exchange exchange) {
         String topic = request.topic();
         if (topics.find(topic) == null) {
             throw new RequestFailed(
@@ -64,24 +110,27 @@ public final class DeadLettersFeature implements Feature {
                     "group " + Quoted.bounded(request.group()) + " has no dead letters here");
         }
         try {
-            long min = storage.store().minOffset(topic, request.queueId());
-            check(request, min, storage.store().maxOffset(topic, request.queueId()));
+            long min = Math.max(neededFrom, storage.store().minOffset(topic, request.queueId()));
+            check(set, request, min, storage.store().maxOffset(topic, request.queueId()));
             if (!request.offsets().isEmpty()) {
-                log.commit(DroppedLetters.record(new QueueName(topic, request.queueId()), min, request.offsets()));
+                storage.state()
+                        .changesOf(set)
+                        .commit(LetterSet.record(new QueueName(topic, request.queueId()), min, request.offsets()));
                 Audit.changed(
-                        "dead letters dropped",
+                        "dead letters " + set.name(),
                         topic + " queue " + request.queueId(),
                         Who.of(exchange),
                         "stored",
                         request.offsets().toString());
             }
         } catch (IOException failure) {
-            throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "dead letters not dropped: " + failure.getMessage());
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR, "dead letters not " + set.name() + ": " + failure.getMessage());
         }
         return Reply.OK;
     }
 
-    private void check(DropDeadLetters request, long min, long max) {
+    private void check(LetterSet set, DropDeadLetters request, long min, long max) {
         for (long offset : request.offsets()) {
             if (offset >= max) {
                 throw new RequestFailed(
@@ -90,15 +139,15 @@ public final class DeadLettersFeature implements Feature {
                                 + offset + "; it ends at " + max);
             }
         }
-        if (dropped.countFrom(request.topic(), request.queueId(), min)
+        if (set.countFrom(request.topic(), request.queueId(), min)
                         + request.offsets().size()
-                > DroppedLetters.MAX_PER_QUEUE) {
+                > DropDeadLetters.MAX_PER_QUEUE) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    "at most " + DroppedLetters.MAX_PER_QUEUE
-                            + " letters of a queue can be dropped singly; run 'pharos topic purge "
+                    "at most " + DropDeadLetters.MAX_PER_QUEUE
+                            + " letters of a queue can be " + set.name() + " singly; run 'pharos topic purge "
                             + Quoted.bounded(request.topic()) + "'");
         }
-        memory.require(request.offsets().size(), ResponseCode.SYSTEM_ERROR, "dead letters not dropped");
+        memory.require(request.offsets().size(), ResponseCode.SYSTEM_ERROR, "dead letters not " + set.name());
     }
 }

@@ -1,14 +1,21 @@
 import { h } from "preact";
-import { change, useResource } from "../api.js";
+import { useState } from "preact/hooks";
+import { asError, change, request, useResource } from "../api.js";
 import { el } from "../dom.js";
+import { sum, toInstant } from "../format.js";
 import { t } from "../i18n.js";
 import { LIMIT, MessageTable } from "../messages/table.js";
-import { path } from "../router.js";
+import { path, withQuery } from "../router.js";
 import { action, formDialog } from "../ui/dialog.js";
+import { field, valuesOf } from "../ui/form.js";
 import { card } from "../ui/parts.js";
-import { emptyState, loaded } from "../ui/states.js";
+import { banner, emptyState, loaded } from "../ui/states.js";
 import { toast } from "../ui/toast.js";
-import { dropAction } from "./repairs.js";
+import { dropAction, Repair } from "./repairs.js";
+
+/** @typedef {Record<string, string>} Filter */
+
+const rateField = () => field({ name: "rate", label: t("Letters per second"), hint: t("Empty for no limit.") });
 
 /**
  * @param {string} group
@@ -16,38 +23,132 @@ import { dropAction } from "./repairs.js";
  */
 function resendAction(group, id) {
     const label = id ? t("Resend") : t("Resend all");
-    const onSubmit = async () => {
-        await change("POST", path`/groups/${group}/dead-letters/resend`, { id });
+    /** @param {FormValues} values */
+    const onSubmit = async ({ rate }) => {
+        await change("POST", path`/groups/${group}/dead-letters/resend`, { id, rate });
         toast(t("Resent to {0}", group));
     };
     const effect = id
-        ? t("Only group {0} receives this message again. It stays in this list.", group)
+        ? t("Only group {0} receives this message again.", group)
         : t("Only group {0} receives all pending dead letters again. They leave this list.", group);
     return action({
         label,
         icon: "send",
         style: "small",
-        dialog: (onClose) => formDialog({ title: label, submit: t("Resend"), onSubmit, onClose }, el("p", effect)),
+        dialog: (onClose) =>
+            formDialog({ title: label, submit: t("Resend"), onSubmit, onClose }, el("p", effect), !id && rateField()),
     });
+}
+
+/**
+ * @param {string} group
+ * @param {Filter} fields
+ */
+function selectionActions(group, fields) {
+    /** @param {() => void} onClose */
+    const resend = (onClose) =>
+        h(
+            Repair,
+            {
+                title: t("Resend selected"),
+                target: path`/groups/${group}/dead-letters/resend`,
+                fields,
+                summary: (count) => t("Dead letters that the group receives again: {0}.", count),
+                confirm: (_, { rate }) => ({ rate }),
+                done: t("Resent to {0}", group),
+                onClose,
+            },
+            rateField(),
+        );
+    /** @param {() => void} onClose */
+    const drop = (onClose) =>
+        h(Repair, {
+            title: t("Drop selected"),
+            target: path`/groups/${group}/dead-letters/drop`,
+            fields,
+            summary: (count) => t("Dead letters that can no longer be resent: {0}. The first is shown below.", count),
+            confirm: (effects) => ({ count: sum(effects.map(({ messages }) => messages)) }),
+            done: t("Dropped the dead letters"),
+            onClose,
+        });
+    return [
+        action({ label: t("Resend selected"), icon: "send", style: "small", dialog: resend }),
+        action({ label: t("Drop selected"), style: "small", dialog: drop }),
+    ];
+}
+
+/**
+ * Saves the letters as `pharos dlq export` prints them.
+ * @param {string} group
+ * @param {Filter} filter
+ */
+async function download(group, filter) {
+    /** @type {Api.Messages} */
+    const { messages, failures } = await request("GET", withQuery(path`/groups/${group}/dead-letters/export`, filter));
+    const link = document.createElement("a");
+    link.href = URL.createObjectURL(new Blob(messages.map((message) => `${JSON.stringify(message)}\n`)));
+    link.download = `${group}-dead-letters.jsonl`;
+    link.click();
+    URL.revokeObjectURL(link.href);
+    if (failures.length > 0) throw new Error(t("The export may lack letters, because a server did not respond."));
 }
 
 /** @param {{group: string}} props */
 export function DeadLetters({ group }) {
+    const [filter, setFilter] = useState(/** @type {Filter} */ ({}));
+    const [error, setError] = useState("");
+    /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
+    const onSubmit = (event) => {
+        event.preventDefault();
+        const values = valuesOf(event.currentTarget);
+        const typed = { ...values, from: toInstant(values.from), to: toInstant(values.to) };
+        setFilter(Object.fromEntries(Object.entries(typed).filter(([, value]) => value)));
+    };
+    const onExport = () =>
+        download(group, filter).then(
+            () => setError(""),
+            (failure) => setError(asError(failure).message),
+        );
+    return el(
+        "div.stack",
+        el(
+            "form.inline-form",
+            { onSubmit },
+            field({ name: "topic", label: t("Topic") }),
+            field({ name: "tag", label: t("Tag") }),
+            field({ name: "key", label: t("Key") }),
+            field({ name: "cause", label: t("Cause") }),
+            field({ name: "from", label: t("From"), type: "datetime-local" }),
+            field({ name: "to", label: t("To"), type: "datetime-local" }),
+            el("button.button", { type: "submit" }, t("Find")),
+        ),
+        error && banner("bad", error),
+        h(Letters, { group, filter, onExport }),
+    );
+}
+
+/** @param {{group: string, filter: Filter, onExport: () => void}} props */
+function Letters({ group, filter, onExport }) {
     /** @type {Resource<Api.Messages>} */
-    const resource = useResource(path`/groups/${group}/dead-letters`, { intervalMillis: 10_000 });
+    const resource = useResource(withQuery(path`/groups/${group}/dead-letters`, filter), { intervalMillis: 10_000 });
+    const isAll = Object.keys(filter).length === 0;
     return loaded(resource, ({ messages }) =>
         messages.length === 0
             ? el(
                   "div.card",
                   emptyState(
                       "ok",
-                      t("No pending dead letters"),
+                      isAll ? t("No pending dead letters") : t("No dead letter matches"),
                       t("A message becomes a dead letter when the group has used up its retries."),
                   ),
               )
             : card(
                   t("Pending dead letters"),
-                  resendAction(group),
+                  el(
+                      "span.row-actions",
+                      el("button.button.small", { type: "button", onClick: onExport }, t("Export")),
+                      isAll ? resendAction(group) : selectionActions(group, filter),
+                  ),
                   h(MessageTable, {
                       messages,
                       actions: ({ offsetId }) =>

@@ -1,10 +1,10 @@
 import { h } from "preact";
-import { useResource } from "../api.js";
+import { change, useResource } from "../api.js";
 import { el } from "../dom.js";
 import { count, duration, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { path } from "../router.js";
-import { action, deleteAction } from "../ui/dialog.js";
+import { action, deleteAction, formDialog } from "../ui/dialog.js";
 import { badge, card, meter, page, stats, tabs } from "../ui/parts.js";
 import { banner, emptyState, loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
@@ -19,12 +19,13 @@ const topicLink = (topic) => el("a.name", { href: path`/topics/${topic}` }, topi
 
 /**
  * @param {Api.Queue} queue
- * @param {boolean} online
+ * @param {Api.Group} group
  */
-function queueStatus({ stuck, lag }, online) {
+function queueStatus({ stuck, lag }, { members, paused }) {
     if (stuck) return [badge("bad", t("Stuck")), el("p.muted", stuck)];
     if (lag === 0) return badge("ok", t("Caught up"));
-    return online ? badge("info", t("Behind")) : badge("warn", t("No consumer online"));
+    if (paused) return badge("warn", t("Paused"));
+    return members.length > 0 ? badge("info", t("Behind")) : badge("warn", t("No consumer online"));
 }
 
 /**
@@ -80,7 +81,7 @@ function queues(group) {
                 class: "number",
                 cell: (queue) => (queue.lag > 0 ? known(queue.ageMillis, duration) : none()),
             },
-            { title: t("Status"), class: "status", cell: (queue) => queueStatus(queue, group.members.length > 0) },
+            { title: t("Status"), class: "status", cell: (queue) => queueStatus(queue, group) },
             { title: "", class: "nowrap", cell: (queue) => queueActions(group.name, queue) },
         ]),
     );
@@ -128,6 +129,24 @@ function summary(group, complete) {
     ]);
 }
 
+/** @param {Api.Group} group */
+function pauseAction({ name, paused }) {
+    const label = paused ? t("Resume") : t("Pause");
+    const effect = paused
+        ? t("The consumers receive messages again.")
+        : t("The consumers keep running, and receive no further messages. Retention does not wait for them.");
+    const onSubmit = () => change("POST", paused ? path`/groups/${name}/resume` : path`/groups/${name}/pause`);
+    // The key closes an open dialog when somebody else has made the change.
+    return el(
+        "span",
+        { key: label },
+        action({
+            label,
+            dialog: (onClose) => formDialog({ title: label, submit: label, onSubmit, onClose }, el("p", effect)),
+        }),
+    );
+}
+
 /** @param {{name: string, tab?: string}} props */
 export function Group({ name, tab }) {
     const base = path`/groups/${name}`;
@@ -147,6 +166,7 @@ export function Group({ name, tab }) {
             list: "/groups",
         }),
         action({ label: t("Edit"), icon: "edit", dialog: (onClose) => h(EditGroup, { group: current, onClose }) }),
+        pauseAction(current),
         unread.length > 0 && forgetAction(name, [...new Set(unread)]),
         topics.length > 0 &&
             action({
@@ -178,7 +198,7 @@ export function Group({ name, tab }) {
         ];
     };
     const badges = current && [
-        groupStatus(current.members.length, current.findings.length, complete),
+        groupStatus(current.members.length, current.findings.length, complete, current.paused),
         current.ordered && badge("info", t("Ordered group")),
     ];
     return page({ title: name, parent: [t("Consumer groups"), "/groups"], badges, actions }, loaded(resource, content));

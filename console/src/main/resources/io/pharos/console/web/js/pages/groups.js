@@ -14,8 +14,10 @@ import { CreateGroup } from "./group-dialogs.js";
  * @param {number} members
  * @param {number} findings
  * @param {boolean} complete whether all servers responded
+ * @param {boolean} paused
  */
-export function groupStatus(members, findings, complete) {
+export function groupStatus(members, findings, complete, paused) {
+    if (paused) return badge("warn", t("Paused"));
     if (findings > 0) return badge("warn", t("Needs attention"));
     if (members > 0) return badge("ok", t("Online"));
     return badge("plain", complete ? t("Offline") : t("unknown"));
@@ -33,7 +35,7 @@ function groupTable({ groups, failures }) {
     const largest = Math.max(1, ...groups.map(({ lag }) => lag ?? 0));
     return table(groups, [
         { title: t("Name"), cell: ({ name }) => el("a.name", { href: path`/groups/${name}` }, name) },
-        { title: t("Status"), cell: (group) => groupStatus(group.members, group.findings, complete) },
+        { title: t("Status"), cell: (group) => groupStatus(group.members, group.findings, complete, group.paused) },
         {
             title: t("Topics"),
             cell: ({ topics }) => (topics.length > 0 ? chips(topics, (name) => path`/topics/${name}`) : none()),

@@ -37,6 +37,7 @@ const checkNames = () => ({
     drift: t("Broker groups differ"),
     duplicate_broker: t("Duplicate broker name"),
     store_replaced: t("Store replaced"),
+    paused_group: t("Paused"),
     left_topic: t("Abandoned topic"),
     not_checked: t("Not checked"),
 });

@@ -4,6 +4,8 @@ import { ApiError, change, useResource } from "../api.js";
 import { el } from "../dom.js";
 import { number, sum, toInputValue, toInstant } from "../format.js";
 import { t } from "../i18n.js";
+import { Body } from "../messages/body.js";
+import { messageUrl } from "../messages/table.js";
 import { path, withQuery } from "../router.js";
 import { action, formDialog } from "../ui/dialog.js";
 import { field } from "../ui/form.js";
@@ -48,8 +50,8 @@ function effectTable(effects) {
  * Applies a change only after its preview has been shown. The preview does not refresh, so it is what the user confirms.
  * @param {RepairProps} props
  */
-function Repair({ title, target, fields, summary, confirm, done, onInput, onClose, children }) {
-    /** @type {Resource<{preview: Api.Effect[], topicId?: string}>} */
+export function Repair({ title, target, fields, summary, confirm, done, onInput, onClose, children }) {
+    /** @type {Resource<{preview: Api.Effect[], topicId?: string, messages?: Api.Message[]}>} */
     const { data, error } = useResource(withQuery(target, fields), { intervalMillis: 0 });
     /** @param {FormValues} values */
     const onSubmit = async (values) => {
@@ -59,6 +61,7 @@ function Repair({ title, target, fields, summary, confirm, done, onInput, onClos
     const preview = data && [
         banner("warn", summary(number(sum(data.preview.map(({ messages }) => messages))))),
         effectTable(data.preview),
+        data.messages?.map((message) => h(Body, { message, url: messageUrl(message.topic, message.offsetId) })),
     ];
     return formDialog(
         { title, submit: title, danger: true, disabled: !data || !!error, onSubmit, onInput, onClose },

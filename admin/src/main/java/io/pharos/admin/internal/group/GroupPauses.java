@@ -1,0 +1,74 @@
+package io.pharos.admin.internal.group;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.roster.Subject;
+import java.util.List;
+import java.util.Map;
+
+/** Pauses and resumes consumer groups. */
+public record GroupPauses(AdminClient client) {
+    /** The remedy for a group that is paused. */
+    public static String remedy(String group) {
+        return "run 'pharos group resume " + group + "'";
+    }
+
+    /** A pause also creates the group on the brokers that its consumers have not used yet. */
+    public List<Outcome> set(Scope scope, String group, boolean paused) {
+        ResourceNames.checkGroup(group);
+        if (ResourceNames.isSystemGroup(group)) {
+            throw AdminException.rejected("a system group cannot be paused");
+        }
+        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
+        tables.requireOneCluster();
+        List<String> known = tables.value().values().stream()
+                .flatMap(groups -> groups.keySet().stream())
+                .toList();
+        if (!known.contains(group)) {
+            tables.requireComplete();
+            throw AdminException.notFound("group", group, known, "see 'pharos group list'");
+        }
+        return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.ADDITIVE,
+                        tables,
+                        (broker, groups) -> Step.of(
+                                        () -> store(broker, groups.getOrDefault(group, GroupConfig.of(group)), paused))
+                                .verifiedBy(() ->
+                                        GroupPause.isPaused(broker.groups().get(group)) == paused))
+                .changing(Subject.Type.GROUP.of(group)));
+    }
+
+    private static String store(BrokerClient broker, GroupConfig before, boolean paused) {
+        if (!paused && featureLevel(broker) < GroupPause.FEATURE_LEVEL) {
+            return "not paused";
+        }
+        // Apache RocketMQ 4.9 would ignore the attribute, and the others refuse it without a remedy.
+        if (paused && featureLevel(broker) < GroupPause.FEATURE_LEVEL) {
+            throw AdminException.rejected(
+                    "broker " + broker.name()
+                            + " cannot pause a group, because it runs Apache RocketMQ or Pharos before 1.2; upgrade it, or stop the consumers");
+        }
+        // Also if it seems to change nothing, because an earlier change may still wait for the replicas.
+        broker.call(new CreateGroup(before.withAttributes(
+                BrokerClient.attributeEdits(before.attributes(), GroupPause.with(before.attributes(), paused)))));
+        return paused ? "paused" : "resumed";
+    }
+
+    private static long featureLevel(BrokerClient broker) {
+        KeyValues stats = broker.runtime().stats();
+        return stats.values().containsKey(Build.LEVEL_KEY) ? stats.number(Build.LEVEL_KEY) : 0;
+    }
+}

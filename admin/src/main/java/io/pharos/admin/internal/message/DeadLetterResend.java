@@ -1,0 +1,265 @@
+package io.pharos.admin.internal.message;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ChangePlan;
+import io.pharos.admin.internal.cluster.Repair;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.cluster.TopicRoutes;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.base.internal.TokenBucket;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.MarkResentLetters;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+
+/**
+ * Resends dead letters to their group's retry topic, so that no other group receives them again. A letter is marked after
+ * its copy is stored, so after an interruption at most one batch of each broker is resent twice.
+ */
+public final class DeadLetterResend {
+    /** As a rate: as fast as the brokers accept the copies. */
+    public static final int UNLIMITED = 1_000_000_000;
+
+    /** Lets the time of a send count toward the pause after it. */
+    private static final Duration BURST = Duration.ofMillis(50);
+
+    private final AdminClient client;
+    private final String group;
+    private final boolean allowsOtherGroups;
+
+    /** {@code allowsOtherGroups} is whether the dead letters of a lite group are resent although other groups receive them too. */
+    public DeadLetterResend(AdminClient client, String group, boolean allowsOtherGroups) {
+        this.client = client;
+        this.group = group;
+        this.allowsOtherGroups = allowsOtherGroups;
+    }
+
+    /** Plans to resend the letters that are pending now, at most {@code perSecond} on all brokers together. */
+    public Repair plan(LetterFilter filter, int perSecond) {
+        if (perSecond < 1 || perSecond > UNLIMITED) {
+            throw AdminException.invalid("the rate must be from 1 to " + UNLIMITED + " letters per second");
+        }
+        Survey<List<LetterQueue>> planned = new DeadLetters(client).queues(group);
+        return new Repair() {
+            @Override
+            public List<Effect> preview() {
+                planned.ignoringNameServers().requireComplete();
+                return planned.value().values().stream()
+                        .flatMap(List::stream)
+                        .flatMap(queue -> queue.summary(filter).stream())
+                        .toList();
+            }
+
+            @Override
+            public List<Outcome> apply() {
+                TokenBucket rate = new TokenBucket(
+                        perSecond,
+                        BURST,
+                        TokenBucket.UNLIMITED_DEBT,
+                        client.clock().monotonicNanos());
+                return ChangeExecutor.run(ChangePlan.of(
+                        ChangePlan.Kind.ADDITIVE,
+                        planned,
+                        (broker, queues) -> Step.of(() ->
+                                queues.stream()
+                                                .mapToLong(queue -> resend(queue.refreshed(), filter, rate))
+                                                .sum() + " resent")));
+            }
+        };
+    }
+
+    private long resend(LetterQueue queue, LetterFilter filter, TokenBucket rate) {
+        if (queue.pending(filter).findFirst().isEmpty()) {
+            return 0;
+        }
+        BrokerClient target = targetFor(queue.broker());
+        String topic = topicFor(target);
+        if (!filter.isAll()) {
+            requireMarks(queue, queue.pending(filter).count());
+        }
+        return copyAll(queue, filter, (letter, done) -> {
+            client.poller()
+                    .pause(Duration.ofNanos(
+                            Math.max(0, rate.charge(1, client.clock().monotonicNanos()))));
+            send(target, topic, letter, done);
+        });
+    }
+
+    /** A copy that has become a dead letter replaces its original, so that the next run does not resend both. */
+    private static void send(BrokerClient target, String topic, MessageRecord letter, Runnable done) {
+        Resender.Copy copy = Resender.send(target, topic, letter, 0, 0);
+        copy.verifyDurable();
+        done.run();
+        copy.verify();
+    }
+
+    private void requireMarks(LetterQueue queue, long count) {
+        if (queue.resent().size() + count > DropDeadLetters.MAX_PER_QUEUE) {
+            throw AdminException.rejected("at most " + DropDeadLetters.MAX_PER_QUEUE
+                    + " letters of a queue can be resent ahead of the others; select fewer, or resend all");
+        }
+        if (queue.broker()
+                        .call(
+                                new MarkResentLetters(group, queue.id(), List.of()),
+                                ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
+                        .code()
+                != ResponseCode.SUCCESS) {
+            throw AdminException.rejected("broker " + queue.broker().name()
+                    + " cannot resend a selection, because it runs Apache RocketMQ or Pharos before 1.2;"
+                    + " upgrade it, or resend all letters or single ones");
+        }
+    }
+
+    /** {@code copy} gets each letter, and what it must run once the letter is no longer pending. */
+    private long copyAll(LetterQueue queue, LetterFilter filter, BiConsumer<MessageRecord, Runnable> copy) {
+        if (filter.isAll()) {
+            queue.broker().putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
+        }
+        long copied = 0;
+        for (QueueCursor cursor = queue.cursor(queue.pendingFrom()); cursor.hasNext(); ) {
+            List<Long> done = new ArrayList<>();
+            try {
+                for (MessageRecord letter : cursor.next()) {
+                    if (queue.isPending(letter) && filter.matches(letter)) {
+                        copy.accept(letter, () -> done.add(letter.queueOffset()));
+                    }
+                }
+            } catch (AdminException failure) {
+                if (!done.isEmpty()) {
+                    mark(queue, filter, done, done.get(done.size() - 1) + 1);
+                }
+                throw failure;
+            }
+            mark(queue, filter, done, cursor.offset());
+            copied += done.size();
+        }
+        return copied;
+    }
+
+    /** Without a filter one offset says it all, which every broker can store. */
+    private void mark(LetterQueue queue, LetterFilter filter, List<Long> done, long next) {
+        if (filter.isAll()) {
+            queue.broker().commit(ResourceNames.RESEND_GROUP, queue.topic(), queue.id(), next);
+        } else if (!done.isEmpty()) {
+            queue.broker().call(new MarkResentLetters(group, queue.id(), done));
+        }
+    }
+
+    /** Moves the pending dead letters from a draining broker to another one, where they stay dead letters. */
+    public void moveAll(BrokerClient draining) {
+        BrokerClient target = targetFor(draining);
+        for (LetterQueue queue : LetterQueue.read(draining, group)) {
+            copyAll(queue, LetterFilter.ALL, (letter, done) -> {
+                Resender.repeat(target, queue.topic(), 0, letter, Map.of()).verifyDurable();
+                done.run();
+            });
+        }
+    }
+
+    /** Resends one dead letter, by unique key or offset id, even if it was resent before. */
+    public Outcome one(String id) {
+        Survey<List<LetterQueue>> all = new DeadLetters(client).queues(group);
+        // A message that has failed again has several letters, of which the pending one is meant.
+        for (boolean onlyPending : List.of(true, false)) {
+            for (LetterQueue queue :
+                    all.value().values().stream().flatMap(List::stream).toList()) {
+                Optional<MessageRecord> found = (onlyPending
+                                ? queue.pending(LetterFilter.ALL)
+                                : queue.from(queue.range().min()))
+                        .filter(letter -> TypedIds.of(letter).contains(TypedIds.normalize(id)))
+                        .findFirst();
+                if (found.isPresent()) {
+                    return one(queue, found.get());
+                }
+            }
+        }
+        all.requireComplete();
+        throw AdminException.notFound("dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+    }
+
+    private Outcome one(LetterQueue queue, MessageRecord letter) {
+        BrokerClient target = targetFor(queue.broker());
+        StringBuilder detail = new StringBuilder("1 resent");
+        ChangeExecutor.require(ChangePlan.onServers(
+                client,
+                List.of(target.name()),
+                name -> Step.of(() -> {
+                    send(target, topicFor(target), letter, () -> detail.append(tryMark(queue, letter)));
+                    return "resent";
+                })));
+        return new Outcome(queue.broker().name(), true, detail.toString());
+    }
+
+    /** A broker that cannot store the mark can still resend. Returns what the operator must then know. */
+    private String tryMark(LetterQueue queue, MessageRecord letter) {
+        try {
+            if (queue.isPending(letter)) {
+                queue.broker().call(new MarkResentLetters(group, queue.id(), List.of(letter.queueOffset())));
+            }
+            return "";
+        } catch (AdminException failure) {
+            return "; it stays pending: "
+                    + (failure.hasCode(ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
+                            ? "the broker runs Apache RocketMQ or Pharos before 1.2"
+                            : failure.getMessage());
+        }
+    }
+
+    /** A lite group reads no retry topic, so its dead letters go back to their names in the parent. */
+    private String topicFor(BrokerClient target) {
+        Map<String, GroupConfig> groups = target.groups();
+        LiteGroup lite = LiteGroup.of(groups.get(group));
+        if (lite == null) {
+            return Names.RETRY + group;
+        }
+        Set<String> others = new TreeSet<>();
+        groups.forEach((name, config) -> {
+            LiteGroup other = LiteGroup.of(config);
+            if (other != null && other.topic().equals(lite.topic())) {
+                others.add(name);
+            }
+        });
+        target.offsets().entries().keySet().stream()
+                .filter(reader -> reader.topic().equals(lite.topic()))
+                .forEach(reader -> others.add(reader.group()));
+        others.remove(group);
+        if (!others.isEmpty() && !allowsOtherGroups) {
+            throw AdminException.rejected("the dead letters of a lite group go back to topic " + lite.topic()
+                    + ", so the groups " + String.join(", ", others) + " would receive them again; to accept that, run"
+                    + " 'pharos dlq resend " + group + " --all-groups'");
+        }
+        return lite.topic();
+    }
+
+    /** The broker that holds the dead letters or, if it is being drained, another broker of the group. */
+    private BrokerClient targetFor(BrokerClient holder) {
+        if (!new TopicRoutes(client).isWriteStopped(holder)) {
+            return holder;
+        }
+        return Survey.locate(client, new Scope(holder.ref().cluster(), List.of()), "group", group, BrokerClient::groups)
+                .value()
+                .keySet()
+                .stream()
+                .filter(other -> !new TopicRoutes(client).isWriteStopped(other))
+                .findFirst()
+                .orElseThrow(() -> AdminException.rejected(
+                        "writes are stopped on every broker of group " + group + "; see 'pharos doctor'"));
+    }
+}

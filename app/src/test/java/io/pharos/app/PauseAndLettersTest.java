@@ -1,0 +1,170 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.DeadLetter;
+import io.pharos.admin.DeadLetterSelection;
+import io.pharos.admin.PharosAdmin;
+import io.pharos.admin.Plan;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.LiteConsumer;
+import io.pharos.client.consumer.PoppedMessage;
+import io.pharos.suite.internal.Tags;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pauses and selections of dead letters as operators use them, on two broker groups. */
+@Tag(Tags.INTEGRATION)
+class PauseAndLettersTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration SHORT = Duration.ofMillis(300);
+
+    private static TestCluster cluster;
+    private static BrokerClient a;
+    private static BrokerClient b;
+    private static PharosClient client;
+    private static PharosAdmin admin;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory, 1);
+        a = cluster.startBroker("a");
+        b = cluster.startBroker("b");
+        client = PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect();
+        admin = PharosAdmin.builder(cluster.addresses()).requestTimeout(LONG).connect();
+        cluster.ok("topic create orders -q 1");
+        cluster.ok("topic create refunds -q 1");
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        client.close();
+        cluster.close();
+    }
+
+    private static void letter(BrokerClient broker, String group, String topic, String body, String property) {
+        TestCluster.sendBack(broker, group, TestCluster.send(broker, topic, body, "UNIQ_KEY=" + body, property), -1);
+    }
+
+    private static List<String> retries(String group) {
+        return Stream.of(a, b)
+                .flatMap(broker -> TestCluster.read(broker, "%RETRY%" + group, 0).stream())
+                .map(record -> StandardCharsets.UTF_8.decode(record.body()).toString())
+                .toList();
+    }
+
+    @Test
+    void commandsOfTheManualResendEachLetterOnce() throws IOException {
+        cluster.ok("group create billing");
+        letter(a, "billing", "refunds", "rest", "KEYS=k");
+        letter(a, "billing", "orders", "locked", "PHAROS_FAILURE_CAUSE=java.sql.SQLException: lock");
+        letter(b, "billing", "orders", "closed", "PHAROS_FAILURE_CAUSE=java.sql.SQLException: closed");
+        letter(b, "billing", "orders", "junk", "TAGS=test");
+        letter(a, "billing", "orders", "alone", "KEYS=k");
+
+        List<String> printed = Files.readAllLines(Path.of("../docs/operations/repairs.md")).stream()
+                .filter(line -> line.matches("pharos (dlq|group pause|group resume) .*"))
+                .map(line -> cluster.runOnTerminal(line.substring("pharos ".length()), "y\n")
+                        .out())
+                .toList();
+
+        assertThat(printed.get(0)).contains("a ok paused", "b ok paused");
+        assertThat(printed.get(1)).contains("a ok resumed", "b ok resumed");
+        assertThat(printed.get(2)).contains("locked", "junk").doesNotContain("rest");
+        assertThat(printed.get(3)).hasLineCount(2).contains("\"body\":\"closed\"");
+        assertThat(printed.get(5)).contains("b ok 1 dropped");
+        cluster.ok("dlq resend billing --id alone -y");
+        assertThat(cluster.ok("dlq list")).contains("billing a 1 3", "billing b 0 1");
+        cluster.expect(2, "dlq drop billing -y");
+        cluster.expect(2, "dlq drop billing --cause= -y");
+        cluster.expect(2, "dlq resend billing --rate 0 -y");
+        cluster.ok("dlq resend billing -y");
+        assertThat(retries("billing")).containsExactly("locked", "alone", "rest", "closed");
+    }
+
+    @Test
+    void planKeepsItsRateAndLeavesLaterLetters() {
+        cluster.ok("group create bulk");
+        for (int i = 0; i < 80; i++) {
+            letter(i < 70 ? a : b, "bulk", "orders", "m" + i, "KEYS=x k" + i % 2);
+        }
+        DeadLetterSelection all = admin.groups().deadLetters("bulk");
+        Plan resend = all.withKey("k0").planResend(50);
+        Plan drop = all.withKey("k1").planDrop();
+        letter(a, "bulk", "orders", "later", "KEYS=k0 k1");
+        assertThat(List.of(resend, drop)).allMatch(plan -> plan.messages() == 40);
+
+        long start = System.nanoTime();
+        resend.apply();
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(700));
+        resend.apply();
+        drop.apply();
+
+        assertThat(retries("bulk")).hasSize(40).doesNotHaveDuplicates();
+        assertThat(all.list(9)).extracting(DeadLetter::messageId).containsExactly("later");
+        assertThat(all.until(Instant.EPOCH).list(9)).isEmpty();
+    }
+
+    @Test
+    void pauseOutlastsUpdatesAndIsShownEverywhere(@TempDir Path directory) throws IOException {
+        cluster.ok("topic create jobs -q 1");
+        cluster.ok("group create workers");
+        assertThat(cluster.fails("group pause worker")).contains("workers");
+        cluster.ok("group pause workers -b a");
+        assertThat(cluster.ok("group describe workers")).contains(", paused", "not paused on b");
+        admin.groups().pause("workers");
+        cluster.ok("group reset workers -t jobs --to earliest -y");
+        List<String> seen = new CopyOnWriteArrayList<>();
+        client.consumer("workers").subscribe("jobs").listen(message -> seen.add(message.text()));
+        List.of(a, b).forEach(broker -> TestCluster.send(broker, "jobs", "job"));
+
+        cluster.ok("group update workers --max-retries 3");
+        Path file = directory.resolve("cluster.yaml");
+        cluster.ok("apply -f " + Files.writeString(file, "groups: {workers: {attributes: {priority.factor: 5}}}"));
+
+        assertThat(admin.groups().isPaused("workers")).isTrue();
+        assertThat(cluster.ok("group list")).contains("Group workers is paused");
+        assertThat(cluster.ok("export")).contains("paused: true");
+        assertThat(cluster.fails("doctor")).containsOnlyOnce("pharos group resume workers");
+        assertThat(cluster.run("drain status a").out()).contains("pharos group resume workers");
+        assertThat(seen).isEmpty();
+
+        cluster.ok("apply -f " + Files.writeString(file, "groups: {workers: {paused: false}}"));
+        await().until(() -> seen.size() == 2);
+    }
+
+    @Test
+    void liteMessageUsesNoRetryDuringAPause() {
+        cluster.ok("topic create chats --attribute message.type=LITE");
+        cluster.ok("group create gateways --attribute lite.bind.topic=chats");
+        cluster.ok("produce chats hello --lite alice");
+        try (LiteConsumer consumer = client.consumer("gateways").startLite("chats")) {
+            consumer.subscribe("alice");
+            PoppedMessage held = consumer.receive(1, LONG, LONG).get(0);
+            admin.groups().pause("gateways");
+            consumer.changeInvisibleTime(held, Duration.ZERO);
+            assertThat(consumer.receive(1, LONG, SHORT)).isEmpty();
+
+            admin.groups().resume("gateways");
+
+            assertThat(consumer.receive(1, LONG, LONG))
+                    .extracting(popped -> popped.message().retries())
+                    .containsExactly(1);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.pharos.broker.group.internal.feature;
+
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.group.internal.GroupCheck;
+import io.pharos.broker.queue.internal.PausedGroups;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.store.StoreRefused;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Lets operators pause consumer groups. The pause is an attribute, so it is stored and replicated with its group. */
+public final class PauseFeature implements Feature {
+
+    private final Groups groups;
+    private final StateLog state;
+
+    public PauseFeature(Groups groups, StateLog state) {
+        this.groups = groups;
+        this.state = state;
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.extend(PausedGroups.class, group -> GroupPause.isPaused(groups.find(group)));
+        broker.extend(GroupCheck.class, this::check);
+        broker.metrics(metrics -> metrics.gauges(
+                "pharos_group_paused",
+                "1 for each paused consumer group.",
+                List.of("consumer_group"),
+                all -> groups.all().values().stream()
+                        .filter(GroupPause::isPaused)
+                        .forEach(group -> all.call(1, group.name()))));
+    }
+
+    private void check(@Nullable GroupConfig before, GroupConfig after) {
+        if (GroupPause.isPaused(before) || !GroupPause.isPaused(after)) {
+            return;
+        }
+        if (groups.isSystem(after.name())) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group [" + after.name() + "] is a system group and cannot be paused");
+        }
+        try {
+            state.requireLevel(GroupPause.FEATURE_LEVEL);
+        } catch (StoreRefused refused) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR, "group [" + after.name() + "] not paused: " + refused.getMessage());
+        }
+    }
+}

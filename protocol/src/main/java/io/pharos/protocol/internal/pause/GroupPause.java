@@ -1,0 +1,28 @@
+package io.pharos.protocol.internal.pause;
+
+import io.pharos.protocol.broker.GroupConfig;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The attribute of a consumer group whose consumers get no messages. */
+public final class GroupPause {
+    public static final String ATTRIBUTE = "consume.paused";
+
+    /** An older replica would store the attribute, and deliver all the same. */
+    public static final int FEATURE_LEVEL = 6;
+
+    private GroupPause() {}
+
+    /** False for null, which is a group that does not exist. */
+    public static boolean isPaused(@Nullable GroupConfig group) {
+        return group != null && "true".equals(group.attributes().get(ATTRIBUTE));
+    }
+
+    /** A copy of some attributes, with or without the pause. */
+    public static Map<String, String> with(Map<String, String> attributes, boolean paused) {
+        Map<String, String> copy = new TreeMap<>(attributes);
+        copy.compute(ATTRIBUTE, (name, before) -> paused ? "true" : null);
+        return copy;
+    }
+}

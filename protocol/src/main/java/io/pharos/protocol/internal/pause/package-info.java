@@ -1,0 +1,5 @@
+/** The pause of a consumer group. */
+@NullMarked
+package io.pharos.protocol.internal.pause;
+
+import org.jspecify.annotations.NullMarked;
