@@ -127,8 +127,23 @@ declare namespace Api {
         stuck: string | null;
     };
     type Member = { clientId: string | null; address: string | null; language: string | null; held: number | null };
+    type BlockedKey = {
+        key: string;
+        topic: string;
+        broker: string;
+        queueId: number;
+        offset: number;
+        messageId: string;
+        ageMillis: number;
+        attempts: number;
+        holder: string | null;
+        waiting: number;
+    };
     type Group = {
         name: string;
+        attributes: Record<string, string>;
+        blockedKeys: BlockedKey[];
+        broadcastInstances: number | null;
         broadcasting: boolean;
         lag: number | null;
         members: Member[];

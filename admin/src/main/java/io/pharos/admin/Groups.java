@@ -6,18 +6,21 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
+import io.pharos.admin.internal.group.GroupKeys;
 import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.TopicForgetting;
 import io.pharos.admin.internal.message.DeadLetterDrop;
 import io.pharos.admin.internal.message.LetterFilter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +74,39 @@ public final class Groups {
      */
     public void createOrdered(String group, int maxRetries, Map<String, String> attributes) {
         session.change(() -> groups.create(session.scope(), group, new GroupChange(maxRetries, true, attributes)));
+    }
+
+    /**
+     * Sets some attributes of an existing group, such as {@code key.max.inflight}, and removes others. The rest stay, and its
+     * consumers may be running.
+     */
+    public void updateAttributes(String group, Map<String, String> set, Set<String> removed) {
+        session.change(() -> groups.update(session.scope(), group, new GroupChange(null, null, set, removed)));
+    }
+
+    /** The ten keys whose unacknowledged messages are oldest. Empty for a group without {@code key.max.inflight}. */
+    public List<BlockedKey> blockedKeys(String group) {
+        return session.run(() -> {
+            GroupAdmin.Group found = session.complete(groups.describe(session.scope(), group));
+            return session.complete(GroupKeys.read(session.client(), session.scope(), found)).keys().stream()
+                    .map(key -> new BlockedKey(
+                            key.key(),
+                            key.topic(),
+                            key.broker(),
+                            key.messageId(),
+                            Duration.ofMillis(key.ageMillis()),
+                            key.attempts(),
+                            Optional.ofNullable(key.holder()),
+                            key.waiting()))
+                    .toList();
+        });
+    }
+
+    /** Plans to make the oldest unacknowledged message of a key a dead letter, so that the key's later messages are delivered. */
+    public Plan planSkipKey(String group, String topic, String key) {
+        return Plan.of(
+                session,
+                () -> GroupKeys.planSkip(session.client(), session.scope(), new GroupTopic(group, topic), key));
     }
 
     /** Sets whether the gRPC consumers of an existing group receive each queue in order. They may be running. */

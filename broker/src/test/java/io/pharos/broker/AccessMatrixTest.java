@@ -62,6 +62,7 @@ import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.LiteSubscription;
+import io.pharos.protocol.internal.pop.GetBlockedKeys;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
@@ -347,6 +348,7 @@ class AccessMatrixTest {
                 new ChangeLiteSubscriptions(List.of(new LiteSubscription(
                         LiteSubscription.Action.PARTIAL_ADD, "client-other", group, topic, List.of("a"), null))),
                 new PurgeTopic(topic, PurgeTopic.ALL, false, List.of()),
+                new GetBlockedKeys(group, topic, null),
                 new SkipMessage(group, topic, 0, SkipMessage.OLDEST, false),
                 new DropDeadLetters(group, 0, List.of(0L)),
                 new MarkResentLetters(group, 0, List.of(0L)),

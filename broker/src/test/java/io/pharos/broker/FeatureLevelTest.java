@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.broker.message.internal.TransactionFormat;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.EndTransaction;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
@@ -19,10 +21,13 @@ import io.pharos.protocol.message.SysFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A master with a fixed role, and slaves that only open their sessions. */
 class FeatureLevelTest {
@@ -92,6 +97,18 @@ class FeatureLevelTest {
         assertThat(refusal.code()).isEqualTo(ResponseCode.NO_PERMISSION);
         assertThat(refusal.remark()).contains("supports feature level 1, and the group uses level 2");
         assertThat(changeSetting().code()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"key.max.inflight,1", "pop.broadcast,true"})
+    void keysAndBroadcastsAreRefusedBesideAnOldSlave(String attribute, String value) throws Exception {
+        CreateGroup request = new CreateGroup(GroupConfig.of("g").withAttributes(Map.of(attribute, value)));
+        connectSlave(new Build("1.1.0", 5));
+        assertThat(rig.ask(request).remark()).contains(attribute, "needs feature level 6");
+
+        connectSlave(Build.CURRENT);
+        assertThat(rig.ask(request).code()).isZero();
+        assertThat(level()).isEqualTo(6);
     }
 
     @Test

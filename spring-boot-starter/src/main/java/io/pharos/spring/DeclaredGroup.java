@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param name without the namespace
  * @param maxRetries the group's {@code retryMaxTimes}, which also limits the retries of pop listeners
- * @param attributes such as {@code lite.bind.topic}
+ * @param attributes such as {@code key.max.inflight} or {@code pop.broadcast}
  * @param connection a name in {@code pharos.connections.*}; empty for the default connection
  * @param ordered whether its gRPC consumers receive each queue in order. A listener has a setting of its own
  */

@@ -118,4 +118,8 @@ final class Dice {
     Group.Application application() {
         return new Group.Application(chance(30), chance(30));
     }
+
+    boolean hasReplicas() {
+        return topology == Topology.ELECTED || topology == Topology.TWO_REGIONS;
+    }
 }

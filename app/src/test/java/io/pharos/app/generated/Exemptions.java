@@ -78,7 +78,7 @@ final class Exemptions {
                     "GRPC_ROUTE_CALL GRPC_PRODUCER_CALL GRPC_CONSUMER_CALL FORWARD_REQUEST"),
             entry(
                     "Who pops, and a drain's moves of gRPC clients and of pop retries",
-                    "GET_POP_CONSUMERS LIST_POP_RETRIES LIST_GRPC_CLIENTS RECONNECT_GRPC_CLIENTS"),
+                    "GET_POP_CONSUMERS GET_BLOCKED_KEYS LIST_POP_RETRIES LIST_GRPC_CLIENTS RECONNECT_GRPC_CLIENTS"),
             entry("Long polls, notifications and mqadmin's views of lite topics", """
                     AWAIT_LITE_MESSAGE NOTIFY_UNSUBSCRIBE_LITE
                     GET_BROKER_LITE_INFO GET_PARENT_TOPIC_INFO GET_LITE_TOPIC_INFO GET_LITE_CLIENT_INFO

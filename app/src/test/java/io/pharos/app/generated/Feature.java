@@ -21,6 +21,7 @@ enum Feature {
     LOSSES(40),
     LITE_TOPICS(20),
     PRIORITIES(15),
+    KEYS(30),
     RETENTION(20),
     TIER(15),
     USERS(15),
@@ -44,7 +45,7 @@ enum Feature {
         if (!features.contains(POP)) {
             features.add(PULL);
         }
-        if (features.contains(PRIORITIES)) {
+        if (features.contains(PRIORITIES) || features.contains(KEYS)) {
             features.add(POP);
         }
         return features;

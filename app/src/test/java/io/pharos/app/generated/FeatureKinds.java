@@ -7,6 +7,8 @@ import io.pharos.app.generated.step.ClientSteps.AnswerChecks;
 import io.pharos.app.generated.step.ClientSteps.PollAll;
 import io.pharos.app.generated.step.ClientSteps.WhileJavaPolls;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroupAsRelease49;
+import io.pharos.app.generated.step.KeySteps.SetKeyLimit;
+import io.pharos.app.generated.step.KeySteps.WhileBroadcasting;
 import io.pharos.app.generated.step.LiteSteps.AcknowledgeLite;
 import io.pharos.app.generated.step.LiteSteps.CreateLite;
 import io.pharos.app.generated.step.LiteSteps.LiteConsumerIdles;
@@ -17,11 +19,13 @@ import io.pharos.app.generated.step.LiteSteps.SendLite;
 import io.pharos.app.generated.step.LiteSteps.ShowLite;
 import io.pharos.app.generated.step.LiteSteps.Subscribe;
 import io.pharos.app.generated.step.LiteSteps.Unsubscribe;
+import io.pharos.app.generated.step.MachineSteps;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MessageSteps.ReadFiltered;
 import io.pharos.app.generated.step.MessageSteps.Trace;
+import io.pharos.app.generated.step.PopSteps;
 import io.pharos.app.generated.step.PrioritySteps.SendWithPriority;
 import io.pharos.app.generated.step.ProducerSteps.Requeue;
 import io.pharos.app.generated.step.ProducerSteps.SendHalf;
@@ -30,10 +34,12 @@ import io.pharos.app.generated.step.QuotaSteps.DeleteTopicQuota;
 import io.pharos.app.generated.step.QuotaSteps.SendOversized;
 import io.pharos.app.generated.step.QuotaSteps.SetQuotas;
 import io.pharos.app.generated.step.QuotaSteps.ShowQuotas;
+import io.pharos.app.generated.step.RepairSteps;
 import io.pharos.app.generated.step.RetentionSteps.MoveToTier;
 import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
 import io.pharos.app.generated.step.RetentionSteps.SetRetention;
 import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.UserSteps.ChangeSecret;
 import io.pharos.app.generated.step.UserSteps.CreateUser;
@@ -169,6 +175,11 @@ final class FeatureKinds {
                         .needs(Step.Reading.class),
                 kind(SendWithPriority.class, 12, dice -> new SendWithPriority(dice.queue(), dice.between(0, 4)))
                         .of(Feature.PRIORITIES),
+                kind(SetKeyLimit.class, 6, dice -> new SetKeyLimit(dice.group(), dice.oneOf(0, 1, 1, 2)))
+                        .of(Feature.KEYS)
+                        .showsIn(PopSteps.Pop.class),
+                kind(WhileBroadcasting.class, 1, FeatureKinds::whileBroadcasting)
+                        .of(Feature.KEYS),
                 kind(SetRetention.class, 2, dice -> new SetRetention(dice.topic(), dice.between(0, 2)))
                         .of(Feature.RETENTION),
                 kind(
@@ -190,6 +201,16 @@ final class FeatureKinds {
                         .showsIn(Step.Reading.class),
                 kind(ReadFiltered.class, 1, dice -> new ReadFiltered(dice.queue(), dice.flip())),
                 kind(Trace.class, 4, dice -> new Trace(dice.topic(), dice.age()), TraceMessage.SPEC));
+    }
+
+    private static WhileBroadcasting whileBroadcasting(Dice dice) {
+        return new WhileBroadcasting(
+                dice.queue(),
+                dice.any(List.of(
+                        new Restart(dice.broker(), dice.flip()),
+                        dice.hasReplicas() ? new MachineSteps.MoveMaster() : new Restart(dice.broker(), true),
+                        new TopicSteps.ResizeTopic(dice.topic(), 4),
+                        new RepairSteps.Purge(dice.topic(), false))));
     }
 
     private static WhileJavaPolls whileJavaPolls(Dice dice) {

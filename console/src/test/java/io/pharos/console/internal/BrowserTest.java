@@ -14,7 +14,12 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
@@ -174,6 +179,36 @@ class BrowserTest {
         Assertions.assertThat(broker.groups().get("billing").consumeMessageOrderly())
                 .isFalse();
         Assertions.assertThat(broker.groups().get("billing").retryMaxTimes()).isEqualTo(3);
+    }
+
+    @Test
+    void setsAKeyLimitAndSkipsTheMessageThatBlocksAKey() {
+        cluster.createTopic("orders", 1);
+        for (String key : List.of("first", "<b>second", "<b>second")) {
+            TestCluster.send(
+                    broker, "orders", 0, new byte[] {'x'}, MessageProperties.format(Map.of(PopMode.ORDERING_KEY, key)));
+        }
+        open("/groups");
+        button("Create group").click();
+        field("Name").fill("billing");
+        field("Set attributes").fill("key.max.inflight=1");
+        button("Create").click();
+        assertThat(page.locator(".badge").getByText("key.max.inflight=1")).isVisible();
+        PopMessage pop = new PopMessage("billing", "orders", -1, 32, 600_000, 0, 0, true, null, null, false, null);
+        broker.call(pop);
+
+        page.reload();
+        page.locator("tr:has-text('<b>second') button").click();
+        page.locator("dialog button[type=submit]").click();
+        assertThat(page.getByText("Skipped the message")).isVisible();
+        Assertions.assertThat(Records.of(broker.call(pop).body()))
+                .extracting(MessageRecord::queueOffset)
+                .containsExactly(2L);
+
+        button("Edit").click();
+        field("Remove attributes").fill("key.max.inflight");
+        button("Save").click();
+        assertThat(page.locator(".badge").getByText("key.max.inflight=1")).isHidden();
     }
 
     @Test

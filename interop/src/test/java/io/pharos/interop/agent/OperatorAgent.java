@@ -76,6 +76,11 @@ public final class OperatorAgent {
         SubscriptionGroupConfig group = new SubscriptionGroupConfig();
         group.setGroupName(name);
         group.setConsumeMessageOrderly(way.equals("GRPC_FIFO"));
+        if (way.equals("GRPC_KEYS")) {
+            group.getAttributes().put("+key.max.inflight", "1");
+        } else if (way.equals("GRPC_BROADCAST")) {
+            group.getAttributes().put("+pop.broadcast", "true");
+        }
         for (String master : masters()) {
             admin.createAndUpdateSubscriptionGroupConfig(master, group);
             if (way.equals("POP")) {

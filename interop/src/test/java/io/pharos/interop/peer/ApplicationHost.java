@@ -56,11 +56,17 @@ public final class ApplicationHost {
 
     /** Starts {@code GrpcApplicationAgent}. */
     public static ApplicationHost grpc(Lab lab, String endpoint, Consumer<List<String>> deliveries) throws IOException {
+        return grpc(lab, "GrpcApplicationAgent", endpoint, deliveries);
+    }
+
+    /** Starts another agent with the gRPC client for Java. */
+    public static ApplicationHost grpc(Lab lab, String agent, String endpoint, Consumer<List<String>> deliveries)
+            throws IOException {
         return new ApplicationHost(
                 new PopPeers(lab)
                         .startJava(
                                 "target/test-classes",
-                                AGENTS + "GrpcApplicationAgent",
+                                AGENTS + agent,
                                 endpoint,
                                 false,
                                 List.of("-Xmx512m", "-Drocketmq.log.level=WARN")),

@@ -96,6 +96,7 @@ final class Model {
             claim.isAllowed = true;
             claim.requestedRepeats += mayRewindLate ? 1 : 0;
             claim.isOwed = message.isCertain()
+                    && (way != Way.GRPC_BROADCAST || running.contains(reader))
                     && limitOf(reader, message).filter(excused::contains).isEmpty();
             claim.isInOrder = true;
         }
@@ -135,7 +136,8 @@ final class Model {
 
     /** As in Apache RocketMQ, the end of a queue means its first message if it still has that. A pop gets the last one. */
     private boolean mayStartBefore(Message message) {
-        return !trimmed.contains(message.queue())
+        return way == Way.GRPC_BROADCAST
+                || !trimmed.contains(message.queue())
                 || message.queue().equals(Queue.UNKNOWN)
                 || (way.pops() && later(message).isEmpty());
     }
@@ -196,9 +198,10 @@ final class Model {
         running.remove(member);
         queuesReleased();
         readers.getOrDefault(member, Map.of()).forEach((number, claim) -> {
-            claim.isOwed &= limitOf(member, messages.get(number))
-                    .filter(excused::contains)
-                    .isEmpty();
+            claim.isOwed &= way != Way.GRPC_BROADCAST
+                    && limitOf(member, messages.get(number))
+                            .filter(excused::contains)
+                            .isEmpty();
         });
     }
 

@@ -31,7 +31,7 @@ record Program(Library library, Way way, From from, List<Step> steps) {
     }
 
     boolean isPortable() {
-        return steps.stream().allMatch(Step::isPortable);
+        return way.isPortable() && steps.stream().allMatch(Step::isPortable);
     }
 
     /** The Java source, for {@link FixedPrograms}. */

@@ -147,6 +147,10 @@ final class ProgramRun {
         // Apache's broker fixes a broadcasting consumer's start only when that has found its queues.
         boolean awaitsQueues = isFirst || (way == Way.BROADCAST && cluster.isApache());
         history.add("member " + member + " starts", model -> model.started(member));
+        if (way == Way.GRPC_BROADCAST && !isFirst) {
+            // The member's earlier client may still be closing.
+            observer.distrustCommits();
+        }
         running.add(member);
         hasExposedMemberRun |= member == Hosts.EXPOSED_MEMBER;
         for (int attempt = 1; ; attempt++) {

@@ -18,10 +18,19 @@ enum Way {
     GRPC_PUSH,
     /** The gRPC push consumer of an ordered group. */
     GRPC_FIFO,
-    GRPC_SIMPLE;
+    GRPC_SIMPLE,
+    /** The gRPC push consumer of a group with order per key. Each queue has one key. */
+    GRPC_KEYS,
+    /** The gRPC push consumer of a group that broadcasts. A member that starts again is a new client. */
+    GRPC_BROADCAST;
+
+    /** Whether Apache RocketMQ's broker has it too. */
+    boolean isPortable() {
+        return this != GRPC_KEYS && this != GRPC_BROADCAST;
+    }
 
     boolean isGrpc() {
-        return this == GRPC_PUSH || this == GRPC_FIFO || this == GRPC_SIMPLE;
+        return name().startsWith("GRPC_");
     }
 
     boolean pops() {
@@ -30,11 +39,11 @@ enum Way {
 
     /** Whether each member receives every message, and the group has no offsets. */
     boolean keepsOwnOffsets() {
-        return this == BROADCAST || this == PULL || this == PULL_RANGES;
+        return this == BROADCAST || this == GRPC_BROADCAST || this == PULL || this == PULL_RANGES;
     }
 
     boolean isOrdered() {
-        return this != PUSH && this != BROADCAST && (!pops() || this == GRPC_FIFO);
+        return this != PUSH && this != BROADCAST && (!pops() || blocks());
     }
 
     boolean retries() {
@@ -43,7 +52,7 @@ enum Way {
 
     /** Whether a message that always fails holds up its queue. */
     boolean blocks() {
-        return this == ORDERLY || this == GRPC_FIFO;
+        return this == ORDERLY || this == GRPC_FIFO || this == GRPC_KEYS;
     }
 
     boolean seeks() {

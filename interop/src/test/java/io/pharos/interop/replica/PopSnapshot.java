@@ -12,21 +12,28 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Reads a broker's latest snapshot of its pop state, which lists the queues in no fixed order. */
 final class PopSnapshot {
     private static final int NUMBERS_PER_LEASE = 4;
+    private static final int PASSED_OVER = 1;
 
     private PopSnapshot() {}
 
-    /** Returns the cursor, attempt id and leases of each group's queue. */
+    /** Returns the cursor, attempt id and leases of each group's queue, the offsets that it has passed over, and the clients of broadcasts. */
     static Map<String, List<Long>> read(Path store) throws IOException {
         GenerationalFile file = GenerationalFile.sealed(store.resolve("config/state/pop"), 2, FileOps.system());
         ByteBuffer in = ByteBuffer.wrap(file.load().content().orElseThrow()).position(Long.BYTES);
         assertThat(number(in)).as("the format").isEqualTo(1);
         Map<String, List<Long>> queues = new HashMap<>();
         while (in.hasRemaining()) {
-            String queue = text(in) + " " + text(in) + " " + number(in);
+            String owner = text(in);
+            if (owner.isEmpty()) {
+                readEntry(in, queues);
+                continue;
+            }
+            String queue = queue(owner, in);
             List<Long> numbers = new ArrayList<>(List.of(number(in), number(in)));
             for (long left = number(in) * NUMBERS_PER_LEASE; left > 0; left--) {
                 numbers.add(number(in));
@@ -34,6 +41,23 @@ final class PopSnapshot {
             queues.put(queue, numbers);
         }
         return queues;
+    }
+
+    private static String queue(String owner, ByteBuffer in) {
+        return owner + " " + text(in) + " " + number(in) + (owner.endsWith("\0") ? " " + number(in) : "");
+    }
+
+    private static void readEntry(ByteBuffer in, Map<String, List<Long>> entries) {
+        if (number(in) == PASSED_OVER) {
+            entries.put(
+                    "passed over in " + queue(text(in), in),
+                    Stream.generate(() -> number(in)).limit(2 * number(in)).toList());
+            return;
+        }
+        String subscription = text(in) + " " + text(in);
+        for (long left = number(in); left > 0; left--) {
+            entries.put("client of " + subscription + " " + text(in), List.of(number(in)));
+        }
     }
 
     private static String text(ByteBuffer in) {

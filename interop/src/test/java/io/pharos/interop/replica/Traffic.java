@@ -21,6 +21,7 @@ final class Traffic implements AutoCloseable {
             DroppedLetterLoad::new,
             PauseLoad::new,
             PopLoad::new,
+            KeyLoad::new,
             GrpcLoad::new,
             LiteLoad::new,
             OffsetLoad::new,

@@ -305,7 +305,8 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
 
     private static Map<String, String> additions(Map<String, String> attributes) {
         return attributes.entrySet().stream()
-                .collect(Collectors.toMap(entry -> "+" + entry.getKey(), Map.Entry::getValue));
+                .collect(Collectors.toMap(
+                        entry -> (entry.getKey().startsWith("-") ? "" : "+") + entry.getKey(), Map.Entry::getValue));
     }
 
     private long offset(Request request) {

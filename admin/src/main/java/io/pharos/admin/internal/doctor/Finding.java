@@ -30,6 +30,7 @@ public record Finding(Check check, String subject, String problem, String remedy
         STORE_REPLACED,
         NO_PROGRESS,
         PAUSED_GROUP,
+        POP_MODE,
         UNORDERED_GROUP
     }
 

@@ -1,8 +1,11 @@
 package io.pharos.admin.internal.doctor;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.group.GroupFinding;
 import io.pharos.admin.internal.group.PopMembers;
+import io.pharos.admin.internal.group.TopicKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +21,16 @@ final class PopChecks {
             answer.unordered()
                     .forEach(read -> findings.add(
                             new Finding(Finding.Check.UNORDERED_GROUP, read.group(), read.problem(), read.remedy())));
+            broker.groups().values().stream()
+                    .filter(group -> online.contains(group.name())
+                            || answer.activeGroups().contains(group.name()))
+                    .flatMap(group -> TopicKeys.read(broker, group).stream())
+                    .forEach(topic -> topic.findings()
+                            .forEach(found -> findings.add(new Finding(
+                                    Finding.Check.POP_MODE,
+                                    topic.group(),
+                                    found.problem(),
+                                    requireNonNull(found.remedy())))));
             List<String> others = answer.activeGroups().stream()
                     .filter(group -> !online.contains(group))
                     .sorted()

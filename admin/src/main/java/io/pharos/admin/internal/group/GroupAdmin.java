@@ -173,6 +173,11 @@ public final class GroupAdmin {
                 && tables.value().values().stream().noneMatch(groups -> groups.containsKey(group))) {
             throw AdminException.rejected("group " + group + " does not exist; run 'pharos group create'");
         }
+        if (tables.failures().isEmpty()) {
+            change.requireRemovable(tables.value().values().stream()
+                    .flatMap(groups -> Stream.ofNullable(groups.get(group)))
+                    .toList());
+        }
         return ChangeExecutor.run(ChangePlan.of(
                         ChangePlan.Kind.ADDITIVE,
                         tables,

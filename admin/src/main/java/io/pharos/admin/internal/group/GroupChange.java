@@ -3,33 +3,58 @@ package io.pharos.admin.internal.group;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.frame.Quoted;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that a command gives a group. Those that are null, and attributes that are not named, stay as they are.
  *
  * @param ordered whether gRPC consumers receive each queue in order
+ * @param removed the names of attributes
  */
 public record GroupChange(
-        @Nullable Integer maxRetries, @Nullable Boolean ordered, Map<String, String> attributes) {
+        @Nullable Integer maxRetries, @Nullable Boolean ordered, Map<String, String> attributes, Set<String> removed) {
+    public GroupChange(@Nullable Integer maxRetries, @Nullable Boolean ordered, Map<String, String> attributes) {
+        this(maxRetries, ordered, attributes, Set.of());
+    }
+
     /** Whether it names no setting. */
     public boolean isEmpty() {
-        return maxRetries == null && ordered == null && attributes.isEmpty();
+        return maxRetries == null && ordered == null && attributes.isEmpty() && removed.isEmpty();
     }
 
     void check() {
+        if (!Collections.disjoint(attributes.keySet(), removed)) {
+            throw AdminException.invalid("an attribute cannot be both set and removed");
+        }
         if (maxRetries != null && maxRetries < 0) {
             throw AdminException.invalid("the number of retries must not be negative");
         }
     }
 
     void store(BrokerClient broker, GroupConfig before) {
+        Map<String, String> changes = new HashMap<>(attributes);
+        removed.stream().filter(before.attributes()::containsKey).forEach(name -> changes.put("-" + name, ""));
         broker.putGroup(
-                before.withAttributes(attributes)
+                before.withAttributes(changes)
                         .withOrder(Objects.requireNonNullElse(ordered, before.consumeMessageOrderly())),
                 Objects.requireNonNullElse(maxRetries, before.retryMaxTimes()));
+    }
+
+    /** Throws unless some broker has each attribute that is to be removed, which catches a misspelled name. */
+    void requireRemovable(Collection<GroupConfig> stored) {
+        for (String name : removed) {
+            if (stored.stream().noneMatch(group -> group.attributes().containsKey(name))) {
+                throw AdminException.rejected(
+                        "the group has no attribute '" + Quoted.bounded(name) + "'; see 'pharos group describe'");
+            }
+        }
     }
 
     /** Throws unless a group has these settings. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Adds to a group's queues the age of the oldest unconsumed message, and why a queue is stuck. */
@@ -46,14 +47,18 @@ public final class QueueAges {
             List<GroupMembers.Member> members,
             Map<String, String> subscriptions,
             List<Queue> queues,
+            Map<String, String> attributes,
+            List<GroupKeys.Key> blockedKeys,
+            @Nullable Integer broadcastInstances,
             List<String> findings,
             List<LeftTopic> leftTopics,
             boolean ordered,
             boolean paused) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
-        return new GroupAdmin(client)
-                .describe(scope, name)
+        Partial<Group> found = new GroupAdmin(client).describe(scope, name);
+        Partial<GroupKeys> keys = GroupKeys.read(client, scope, found.value());
+        return found.plus(found.failures().isEmpty() ? keys.failures() : List.of())
                 .map(group -> new AgedGroup(
                         group.name(),
                         group.broadcasting(),
@@ -61,7 +66,11 @@ public final class QueueAges {
                         group.members(),
                         group.subscriptions(),
                         queues(client, group),
-                        group.findings(),
+                        keys.value().attributes(),
+                        keys.value().keys(),
+                        keys.value().instances(),
+                        Stream.concat(group.findings().stream(), keys.value().findings().stream())
+                                .toList(),
                         group.leftTopics(),
                         group.ordered(),
                         group.paused()));

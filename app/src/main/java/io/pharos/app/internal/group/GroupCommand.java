@@ -4,6 +4,7 @@ import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
+import io.pharos.admin.internal.group.GroupKeys;
 import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -17,7 +18,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,6 +89,10 @@ public final class GroupCommand extends CommandGroup {
                     + (group.ordered() ? ", ordered" : "") + ", lag "
                     + Objects.toString(group.lag(), "unknown"));
             group.subscriptions().forEach((topic, expression) -> out.line("Subscription: " + topic + " " + expression));
+            group.attributes().forEach((key, value) -> out.line("Attribute: " + key + "=" + value));
+            if (group.broadcastInstances() != null) {
+                out.line("Clients that receive the broadcast: " + group.broadcastInstances());
+            }
             group.findings().forEach(finding -> out.line("Finding: " + finding));
             if (!group.members().isEmpty()) {
                 Table members = new Table("CLIENT-ID", "ADDRESS", "LANGUAGE", "HELD");
@@ -107,6 +114,24 @@ public final class GroupCommand extends CommandGroup {
                             queue.ageMillis() == null ? null : Times.format(queue.ageMillis() / 1000)));
             out.line("");
             out.table(queues);
+            if (!group.blockedKeys().isEmpty()) {
+                out.line("");
+                out.table(tableOf(group.blockedKeys()));
+            }
+        }
+
+        private static Table tableOf(List<GroupKeys.Key> keys) {
+            Table table = new Table("KEY", "TOPIC", "BROKER", "WAITING", "AGE", "MESSAGE", "ATTEMPTS", "HOLDER");
+            keys.forEach(key -> table.row(
+                    key.key(),
+                    key.topic(),
+                    key.broker(),
+                    key.waiting(),
+                    Times.format(key.ageMillis() / 1000),
+                    key.messageId(),
+                    key.attempts(),
+                    key.holder()));
+            return table;
         }
     }
 
@@ -155,6 +180,14 @@ public final class GroupCommand extends CommandGroup {
             name = "update",
             description = "Changes a group's retry limit, order or attributes on all brokers of the cluster.")
     static final class Update extends Change {
+        @Option(names = "--remove-attribute", paramLabel = "KEY", description = "Removes an attribute. Repeatable.")
+        private Set<String> removed = new TreeSet<>();
+
+        @Override
+        GroupChange settings() {
+            return new GroupChange(maxRetries, ordered, attributes, removed);
+        }
+
         @Override
         protected int run() {
             if (settings().isEmpty()) {

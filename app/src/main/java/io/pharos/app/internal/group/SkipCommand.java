@@ -1,6 +1,7 @@
 package io.pharos.app.internal.group;
 
 import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.group.GroupKeys;
 import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.app.internal.cli.RepairCommand;
 import io.pharos.app.internal.cli.ScopeOptions;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code pharos group skip}. */
 @Command(
         name = "skip",
-        description = "Moves a group past the message that blocks a queue, and keeps it as a dead letter.")
+        description = "Moves a group past the message that blocks a queue or a key, and keeps it as a dead letter.")
 final class SkipCommand extends RepairCommand {
     @Parameters(paramLabel = "GROUP", description = "The consumer group.")
     private String group = "";
@@ -31,10 +32,15 @@ final class SkipCommand extends RepairCommand {
 
     @Option(
             names = "--queue",
-            required = true,
             paramLabel = "ID",
             description = "The queue. Needs --broker if several brokers have the topic.")
-    private int queueId;
+    private @Nullable Integer queueId;
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "Instead of --queue: the key whose oldest unacknowledged message is skipped.")
+    private @Nullable String key;
 
     @Option(
             names = "--offset",
@@ -46,9 +52,20 @@ final class SkipCommand extends RepairCommand {
     @Mixin
     private ScopeOptions scope = new ScopeOptions();
 
+    private MessageSkip plan() {
+        GroupTopic target = new GroupTopic(group, topic);
+        if (queueId != null && key == null) {
+            return new MessageSkip(admin(), scope.get(), target, queueId, offset);
+        }
+        if (key == null || queueId != null || offset != null) {
+            throw usage("give either --queue, with or without --offset, or --key");
+        }
+        return GroupKeys.planSkip(admin(), scope.get(), target, key);
+    }
+
     @Override
     protected int run() throws IOException {
-        MessageSkip skip = new MessageSkip(admin(), scope.get(), new GroupTopic(group, topic), queueId, offset);
+        MessageSkip skip = plan();
         SkipMessage.Skipped message = skip.message();
         String summary = "This message, stored at " + Times.describe(Instant.ofEpochMilli(message.storeMillis()))
                 + ", becomes a dead letter."

@@ -15,6 +15,7 @@ import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +28,14 @@ public record RawPopConsumer(Wire wire, String group, String topic, String broke
         PopMessage pop = request(queueId, Math.min(max, PopMessage.MAX_MESSAGES), invisibleMinutes, 0);
         return deliveries(
                 wire.call(broker, max > pop.maxMessages() ? new BulkPop(pop, max) : pop, PopCodes.POLLING_TIMEOUT));
+    }
+
+    /** A pop of all queues by a client that names itself, and subscribes with its first pop. */
+    public List<Delivery> popAs(String clientId) {
+        return deliveries(wire.call(
+                broker,
+                new NamedPop(request(ALL_QUEUES, PopMessage.MAX_MESSAGES, 2, 0), clientId, 0),
+                PopCodes.POLLING_TIMEOUT));
     }
 
     /** Begins a long poll for one message, and returns when the broker holds it or has responded. */

@@ -34,6 +34,7 @@ public final class Group {
 
     private int maxRetries;
     private boolean pops;
+    private int keyLimit;
 
     /**
      * How the group's consumers are written.
@@ -71,6 +72,29 @@ public final class Group {
 
     public void setMaxRetries(int value) {
         maxRetries = value;
+    }
+
+    /** 0 without keys. */
+    public int keyLimit() {
+        return keyLimit;
+    }
+
+    public void setKeyLimit(int value) {
+        keyLimit = value;
+    }
+
+    /** Whether it has keys, or is still owed messages that have waited for them. Its pops then read all queues. */
+    public boolean takesTurns() {
+        return keyLimit > 0 || positions.values().stream().anyMatch(Position::hasPassedOver);
+    }
+
+    private Keys keysOf(List<Queue> queues) {
+        return new Keys(
+                keyLimit,
+                queues.stream()
+                        .filter(positions::containsKey)
+                        .map(positions::get)
+                        .toList());
     }
 
     public Retries retries() {
@@ -223,6 +247,9 @@ public final class Group {
 
     /** The messages that pops of these queues must deliver now, except those of retry topics. */
     public List<Message> visible(List<Queue> queues, long now) {
+        if (takesTurns()) {
+            return keysOf(queues).visible(now);
+        }
         return queues.stream()
                 .flatMap(queue ->
                         positions.getOrDefault(queue, new Position(queue, 0, now)).visible(maxRetries, now).stream())
@@ -241,6 +268,10 @@ public final class Group {
                 .orElseThrow(() -> Rule.POP.broken(delivery + " is from " + delivery.queue()));
         if (delivery.retries() > 0) {
             retriedByPop.add(delivery.message());
+        }
+        if (keyLimit > 0) {
+            keysOf(queues).checkTurn(queue, delivery.offset());
+            positionOrFirst(queue, now).passOver(delivery.offset());
         }
         receipts.add(0, positionOrFirst(queue, now).popped(delivery, maxRetries, visibleAt, now));
     }
@@ -268,7 +299,9 @@ public final class Group {
             deadLetter(lease);
         } else {
             retries.deadLetter(new Retries.Failed(queue.at(offset), queue));
-            reset(queue, offset + 1, now);
+            if (!members.isEmpty() || !position(queue).skipPassedOver()) {
+                reset(queue, offset + 1, now);
+            }
         }
         return queue.at(offset);
     }

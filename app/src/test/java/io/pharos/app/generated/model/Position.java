@@ -1,8 +1,11 @@
 package io.pharos.app.generated.model;
 
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** A group's progress in a queue, whether it pulls or pops. */
@@ -12,6 +15,9 @@ public final class Position {
 
     /** The unacknowledged messages before {@link #next}, by offset. */
     private final SortedMap<Long, Lease> leases = new TreeMap<>();
+
+    /** The undelivered messages before {@link #next}, which have waited for their keys. */
+    private final NavigableSet<Long> passedOver = new TreeSet<>();
 
     private long next;
 
@@ -37,12 +43,12 @@ public final class Position {
 
     /** The consumer offset: that of the first message that the group has not finished. */
     public long offset() {
-        return leases.isEmpty() ? next : leases.firstKey();
+        return Math.min(leases.isEmpty() ? next : leases.firstKey(), passedOver.isEmpty() ? next : passedOver.first());
     }
 
     /** The undelivered and the unacknowledged messages. */
     public long lag() {
-        return leases.size() + queue.end() - next;
+        return queue.end() - next + leases.size() + passedOver.size();
     }
 
     public boolean isResetPending() {
@@ -53,6 +59,7 @@ public final class Position {
     void moveTo(long offset) {
         leases.values().forEach(Lease::end);
         leases.clear();
+        passedOver.clear();
         next = queue.retained(offset);
         resetPending = false;
     }
@@ -74,11 +81,35 @@ public final class Position {
 
     /** Whether the group has finished or skipped a message. */
     public boolean hasPassed(long offset) {
-        return offset < next && !leases.containsKey(offset);
+        return offset < next && !leases.containsKey(offset) && !passedOver.contains(offset);
     }
 
     boolean hasLeases() {
         return next > offset();
+    }
+
+    boolean hasPassedOver() {
+        return !passedOver.isEmpty();
+    }
+
+    LongStream unfinished() {
+        return LongStream.range(offset(), queue.end()).filter(offset -> !hasPassed(offset));
+    }
+
+    boolean isInvisible(long offset, long now) {
+        return leases.containsKey(offset) && !leases.get(offset).isExpired(now);
+    }
+
+    /** A pop may leave the undelivered messages before an offset for later. */
+    void passOver(long offset) {
+        while (next < offset) {
+            passedOver.add(next++);
+        }
+    }
+
+    /** Finishes the oldest message if it was passed over. */
+    boolean skipPassedOver() {
+        return passedOver.remove(offset());
     }
 
     void followReset() {
@@ -120,8 +151,10 @@ public final class Position {
         Lease before = leases.get(delivery.offset());
         Rule.POP.expect("the message at offset " + delivery.offset(), delivery.message(), queue.at(delivery.offset()));
         if (before == null) {
-            Rule.POP.expect("the offset of the next new message", delivery.offset(), next);
-            next++;
+            if (!passedOver.remove(delivery.offset())) {
+                Rule.POP.expect("the offset of the next new message", delivery.offset(), next);
+                next++;
+            }
         } else {
             Rule.POP.check(before.isExpired(now), () -> delivery + " is still invisible");
             Rule.POP.check(before.nextRetries() <= maxRetries, () -> delivery + " has no retry left");
@@ -147,6 +180,7 @@ public final class Position {
     void purged() {
         leases.headMap(queue.first()).values().forEach(Lease::end);
         leases.headMap(queue.first()).clear();
+        passedOver.headSet(queue.first()).clear();
         next = queue.retained(next);
     }
 

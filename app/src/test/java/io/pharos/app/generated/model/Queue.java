@@ -53,6 +53,10 @@ public final class Queue {
         return offset < end() ? stored.get((int) offset).message() : null;
     }
 
+    long timeAt(long offset) {
+        return stored.get((int) offset).time();
+    }
+
     void append(Message message, long now) {
         stored.add(new Stored(message, now));
     }

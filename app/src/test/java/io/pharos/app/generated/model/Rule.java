@@ -17,6 +17,8 @@ public enum Rule {
     PULL("A pull delivers the messages at the consumer's position, and skips none.", "applications/consumers.md"),
     COMMIT("A commit moves the group's offset, unless it would undo a reset.", "applications/consumers.md"),
     POP("A pop delivers what the group is owed, with its retry count.", "applications/pop.md"),
+    KEY_TURNS("Only the first unfinished messages of a key are delivered.", "applications/keys.md"),
+    BROADCAST("Each client receives every message that is stored after it has subscribed.", "applications/keys.md"),
     RECEIPT("A receipt is valid until its invisible time ends.", "applications/pop.md"),
     PEEK("A peek shows what a pop would deliver.", "applications/pop.md"),
     LONG_POLL("A long poll ends once a message is owed.", "applications/pop.md"),

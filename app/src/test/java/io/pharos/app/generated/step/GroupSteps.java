@@ -54,6 +54,11 @@ public final class GroupSteps {
         }
 
         @Override
+        public boolean isPossible(World world) {
+            return Change.super.isPossible(world) && !world.model.group(group).takesTurns();
+        }
+
+        @Override
         public void run(World world) {
             World.succeed(new GroupAdmin(world.admin()).update(Scope.ALL, group, maxRetries, Map.of()));
             world.model.group(group).setMaxRetries(maxRetries);

@@ -35,11 +35,14 @@ public final class PopSteps {
         private final List<Queue> unstarted;
 
         private final int queueId;
+        private final boolean takesTurns;
 
-        Popping(World world, String group, QueueRef ref, boolean allQueues) {
+        Popping(World world, String group, QueueRef ref, boolean namesNoQueue) {
             this.world = world;
             this.group = world.model.group(group);
             this.ref = ref;
+            takesTurns = this.group.takesTurns();
+            boolean allQueues = namesNoQueue || takesTurns;
             List<Queue> all = world.model.topic(ref.topic()).queuesOn(ref.broker());
             queues = allQueues ? all : List.of(world.model.queue(ref));
             queueId = allQueues ? Popper.ALL_QUEUES : ref.id();
@@ -132,7 +135,8 @@ public final class PopSteps {
             Rule.POP.check(deliveries.size() <= max, () -> "more than " + max + " messages");
             if (deliveries.isEmpty()) {
                 Rule.POP.check(visible().isEmpty(), () -> "nothing arrived, but the group is owed " + visible());
-                Rule.RETRY.check(dueRetries().isEmpty(), () -> dueRetries() + " did not arrive");
+                boolean mayWaitForKey = takesTurns && group.hasUnacknowledged();
+                Rule.RETRY.check(mayWaitForKey || dueRetries().isEmpty(), () -> dueRetries() + " did not arrive");
             }
             for (Delivery delivery : deliveries) {
                 group.popped(queues, delivery, now + Model.minutes(invisibleMinutes), now);
@@ -141,7 +145,7 @@ public final class PopSteps {
                             client.acknowledge(delivery), () -> "the receipt of " + delivery + " was refused");
                 }
             }
-            if (queues.size() > 1 && isOrderKnown()) {
+            if (queues.size() > 1 && isOrderKnown() && !takesTurns) {
                 checkPriorities(deliveries);
             }
         }
@@ -298,7 +302,10 @@ public final class PopSteps {
 
         @Override
         public boolean isPossible(World world) {
-            return world.hasGroup(group) && world.isRouted(queue) && meanwhile.isPossible(world);
+            return world.hasGroup(group)
+                    && world.isRouted(queue)
+                    && meanwhile.isPossible(world)
+                    && !world.model.group(group).takesTurns();
         }
 
         @Override

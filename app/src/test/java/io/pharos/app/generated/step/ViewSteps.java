@@ -210,6 +210,7 @@ public final class ViewSteps {
         public boolean isPossible(World world) {
             return world.hasGroup(group)
                     && world.isRouted(queue)
+                    && !world.model.group(group).takesTurns()
                     && world.model
                             .group(group)
                             .exhausted(List.of(world.model.queue(queue)), world.model.now())
@@ -321,6 +322,7 @@ public final class ViewSteps {
             List<Finding> findings = new Doctor(world.admin())
                     .examine().stream()
                             .filter(finding -> !EXPECTED.contains(finding.check()))
+                            .filter(finding -> !KeySteps.isAboutPullingMember(world, finding))
                             // No log is as small as that limit.
                             .filter(finding -> !finding.problem().contains("exceeds tieredLocalBytes"))
                             .toList();

@@ -1,5 +1,7 @@
 package io.pharos.broker.pop.internal;
 
+import static io.pharos.protocol.internal.pop.PopMode.SILENCE;
+
 import io.pharos.base.Clock;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -32,7 +34,6 @@ import org.slf4j.LoggerFactory;
 final class Broadcasts {
     private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);
     static final int MAX_INSTANCES = 10_000;
-    static final Duration SILENCE = Duration.ofMinutes(2);
 
     /** A client that finds this broker late, or returns after its instance has ended, goes back at most so far. */
     private static final long MAX_AGE_MILLIS = Duration.ofMinutes(10).toMillis();

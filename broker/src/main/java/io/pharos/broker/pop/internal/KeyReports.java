@@ -43,7 +43,7 @@ public final class KeyReports {
     }
 
     /** May wait for the disk. */
-    public GetBlockedKeys.Answer describe(GetBlockedKeys request) {
+    public GetBlockedKeys.Answer describe(GetBlockedKeys request, boolean isPulled) {
         GroupTopic subscription = new GroupTopic(request.group(), request.topic());
         PopMode mode = PopMode.of(context.rules().settingsOf(request.group()));
         KeyIndex current = context.keys().find(subscription);
@@ -65,7 +65,8 @@ public final class KeyReports {
                         .limit(GetBlockedKeys.MAX_KEYS)
                         .toList(),
                 index != null && index.isFull(),
-                context.state().instances().numbersOf(subscription).size());
+                context.state().instances().numbersOf(subscription).size(),
+                isPulled);
     }
 
     private final class Search {

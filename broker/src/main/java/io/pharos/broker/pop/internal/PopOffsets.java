@@ -240,8 +240,10 @@ final class PopOffsets {
             if (known == null) {
                 return;
             }
-            consumed = Math.min(consumed, known.position().consumed());
-            delivered = Math.min(delivered, known.firstUndelivered());
+            PopQueue.Position position = known.position();
+            consumed = Math.min(consumed, position.consumed());
+            // The lag counts what is unfinished before this offset as in flight.
+            delivered = Math.min(delivered, position.cursor() - position.passedOver());
             mayRewind = owner.instance() != GroupQueue.SHARED;
         }
         if (consumed < Long.MAX_VALUE) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pops of a group with {@code pop.broadcast}. */
 class BroadcastPopTest {
-    private static final int SILENCE = (int) Broadcasts.SILENCE.toSeconds();
+    private static final int SILENCE = (int) PopMode.SILENCE.toSeconds();
 
     @TempDir
     Path directory;

@@ -67,7 +67,7 @@ class KeyedPopTest {
     }
 
     private GetBlockedKeys.Answer report(String key) {
-        return world.service.keyReports().describe(new GetBlockedKeys(GROUP, TOPIC, key));
+        return world.service.keyReports().describe(new GetBlockedKeys(GROUP, TOPIC, key), false);
     }
 
     @Test

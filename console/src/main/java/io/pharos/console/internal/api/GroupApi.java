@@ -17,7 +17,6 @@ import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,8 @@ final class GroupApi {
     }
 
     private List<Outcome> create(Input input) {
-        String name = input.allow("name", "maxRetries", "ordered", "cluster").required("name");
+        String name = input.allow("name", "maxRetries", "ordered", "attributes", "cluster")
+                .required("name");
         Input.check("name", () -> ResourceNames.checkGroup(name));
         GroupChange settings = settings(input);
         return ApiException.requireSuccess(
@@ -61,7 +61,8 @@ final class GroupApi {
     }
 
     private List<Outcome> update(Input input) {
-        GroupChange change = settings(input.allow("maxRetries", "ordered", "cluster"));
+        GroupChange change =
+                settings(input.allow("maxRetries", "ordered", "attributes", "removeAttributes", "cluster"));
         if (change.isEmpty()) {
             throw new ApiException(400, null, "give at least one setting to change");
         }
@@ -76,7 +77,8 @@ final class GroupApi {
         return new GroupChange(
                 input.integer("maxRetries", 0, Integer.MAX_VALUE),
                 input.has("ordered") ? Boolean.valueOf(input.flag("ordered")) : null,
-                Map.of());
+                TopicApi.attributes(input),
+                Set.copyOf(input.list("removeAttributes")));
     }
 
     private static Scope scope(Input input) {

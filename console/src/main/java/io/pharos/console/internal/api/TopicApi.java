@@ -111,6 +111,16 @@ final class TopicApi {
 
     private static TopicChange settings(Input input, String readField, String writeField) {
         String permission = input.text("permission");
+        return new TopicChange(
+                input.integer(readField, 1, MAX_QUEUES),
+                input.integer(writeField, 1, MAX_QUEUES),
+                permission == null ? null : Input.at("permission", () -> Permissions.parse(permission)),
+                input.has("ordered") ? Boolean.valueOf(input.flag("ordered")) : null,
+                attributes(input));
+    }
+
+    /** The field {@code attributes}, as a list of {@code KEY=VALUE}. */
+    static Map<String, String> attributes(Input input) {
         Map<String, String> attributes = new TreeMap<>();
         for (String attribute : input.list("attributes")) {
             String[] pair = attribute.split("=", 2);
@@ -119,12 +129,7 @@ final class TopicApi {
             }
             attributes.put(pair[0], pair[1]);
         }
-        return new TopicChange(
-                input.integer(readField, 1, MAX_QUEUES),
-                input.integer(writeField, 1, MAX_QUEUES),
-                permission == null ? null : Input.at("permission", () -> Permissions.parse(permission)),
-                input.has("ordered") ? Boolean.valueOf(input.flag("ordered")) : null,
-                attributes);
+        return attributes;
     }
 
     private static Scope scope(Input input) {

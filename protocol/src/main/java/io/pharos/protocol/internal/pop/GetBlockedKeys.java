@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * GET_BLOCKED_KEYS (31078): the keys of a group in a topic whose unacknowledged messages are oldest, and the number of clients
  * that receive its broadcast.
  *
- * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ and Pharos 1.1.0; 17; 26.
+ * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ and Pharos 1.1.0.
  *
  * @param key the only one that is wanted; null for up to {@link #MAX_KEYS}
  */
@@ -50,8 +50,9 @@ public record GetBlockedKeys(
      *
      * @param keys oldest first
      * @param full whether further keys wait for these, because the broker has no memory to look past them
+     * @param pulled whether a member pulls the topic, and so gets neither keys nor a broadcast
      */
-    public record Answer(List<Key> keys, boolean full, int instances) {
+    public record Answer(List<Key> keys, boolean full, int instances, boolean pulled) {
         public byte[] encode() {
             return JsonMapper.STRICT.encode(this);
         }

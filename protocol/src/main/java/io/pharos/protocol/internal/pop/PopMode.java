@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.pop;
 
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,10 @@ public record PopMode(int maxInflight, String keyProperty, boolean broadcast) {
 
     public static final int MAX_INFLIGHT_LIMIT = 1_000_000;
     public static final int FEATURE_LEVEL = 6;
+
+    /** After this time without a request, a client no longer counts as receiving a broadcast. */
+    public static final Duration SILENCE = Duration.ofMinutes(2);
+
     public static final PopMode DEFAULT = new PopMode(0, ORDERING_KEY, false);
 
     private static final int MAX_PROPERTY_CHARS = 128;

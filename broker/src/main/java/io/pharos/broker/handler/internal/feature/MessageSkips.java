@@ -85,7 +85,7 @@ record MessageSkips(
         boolean isKnown = clients.registry().group(queue.group()) != null
                 || offsets.findPulled(queue.group(), queue.topic(), queue.queueId())
                         .isPresent();
-        if (isKnown && offset >= position.first() + position.inFlight()) {
+        if ((isKnown && offset >= position.first() + position.inFlight()) || waitsForItsKey(queue, offset)) {
             throw refusal(
                     queue, "has not received its next message; to skip that all the same, add --offset " + offset);
         }
@@ -101,6 +101,9 @@ record MessageSkips(
 
     /** The offset of the group's oldest delivered message that it has not finished, unless its filters reject all of them. */
     OptionalLong oldestDelivered(GroupQueue queue, GetGroupLag.Queue position) {
+        if (waitsForItsKey(queue, position.first())) {
+            return OptionalLong.empty();
+        }
         return isPopped(queue, position.first())
                 ? OptionalLong.of(position.first())
                 : filtersOf(queue).stream()
@@ -135,15 +138,13 @@ record MessageSkips(
         return status != null && status.visibleAt() >= 0 && !isPulled(queue.group(), queue.topic());
     }
 
+    private boolean waitsForItsKey(GroupQueue queue, long offset) {
+        return pops.service().reports().isPassedOver(queue, offset) && !isPulled(queue.group(), queue.topic());
+    }
+
     /** Whether an online member pulls a topic. */
     boolean isPulled(String group, String topic) {
-        ConsumerGroup online = clients.registry().group(group);
-        return online != null
-                && online.members().stream()
-                        .filter(member -> member.subscriptions().containsKey(topic))
-                        .anyMatch(member -> member.membership().isPushed()
-                                ? !pops.assignsPop(group, topic)
-                                : !"CONSUME_POP".equals(member.membership().consumeType()));
+        return pops.isPulled(group, topic);
     }
 
     private MessageRecord popped(GroupQueue queue, long offset) {
@@ -220,8 +221,7 @@ record MessageSkips(
     }
 
     private void movePast(GroupQueue queue, long offset, boolean isPopped) {
-        if (isPopped
-                || (pops.service().reports().isPassedOver(queue, offset) && !isPulled(queue.group(), queue.topic()))) {
+        if (isPopped || waitsForItsKey(queue, offset)) {
             RepairFeature.await(pops.service().finish(queue, offset, offset + 1));
         } else if (offsets.find(queue.group(), queue.topic(), queue.queueId()).orElse(0) <= offset) {
             offsets.reset(queue.group(), queue.topic(), queue.queueId(), offset + 1);

@@ -33,8 +33,16 @@ final class ProgressTracker {
     private long progressNanos;
     private Sample growthStart;
 
-    /** How a group consumes a topic. */
-    record Mode(boolean pops, boolean isOrdered) {}
+    /**
+     * How a group consumes a topic.
+     *
+     * @param ordersKeys whether a message holds up its key even while the rest of its queue is consumed
+     */
+    record Mode(boolean pops, boolean isOrdered, boolean ordersKeys) {
+        Mode(boolean pops, boolean isOrdered) {
+            this(pops, isOrdered, false);
+        }
+    }
 
     enum Cause {
         /** A delivered message is not finished. */
@@ -79,7 +87,7 @@ final class ProgressTracker {
         samples.add(now);
         List<Symptom> symptoms = new ArrayList<>();
         for (Queue queue : queues) {
-            Duration still = Duration.ofNanos(nowNanos - standsSince(queue, nowNanos));
+            Duration still = Duration.ofNanos(nowNanos - standsSince(queue, mode, nowNanos));
             causeOf(queue, mode, still.toNanos(), nowNanos - progressNanos >= timeoutNanos)
                     .ifPresent(cause -> symptoms.add(new Symptom(cause, queue, still, now.lag, now.lag)));
         }
@@ -93,8 +101,8 @@ final class ProgressTracker {
         return symptoms;
     }
 
-    private long standsSince(Queue queue, long nowNanos) {
-        long finished = queue.max() - queue.unconsumed();
+    private long standsSince(Queue queue, Mode mode, long nowNanos) {
+        long finished = mode.ordersKeys ? 0 : queue.max() - queue.unconsumed();
         Standstill before = standstills.get(queue.queueId());
         if (queue.unconsumed() == 0) {
             standstills.remove(queue.queueId());
@@ -110,7 +118,8 @@ final class ProgressTracker {
     private Optional<Cause> causeOf(Queue queue, Mode mode, long stillNanos, boolean isTopicStill) {
         if (stillNanos < timeoutNanos) {
             return Optional.empty();
-        } else if (queue.inFlight() > 0 && (mode.isOrdered || stillNanos >= SLOW_MESSAGE_FACTOR * timeoutNanos)) {
+        } else if (queue.inFlight() > 0
+                && (mode.isOrdered || mode.ordersKeys || stillNanos >= SLOW_MESSAGE_FACTOR * timeoutNanos)) {
             return Optional.of(Cause.BLOCKED);
         }
         return mode.pops && isTopicStill && queue.unconsumed() > queue.inFlight()

@@ -5,6 +5,7 @@ import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
+import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.internal.PullExemption;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.cluster.internal.ClusterClient;
@@ -167,7 +168,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
         broker.masterService(service);
 
         enterRequests(broker);
-        popModes.enter(broker, service, threads.reading);
+        popModes.enter(broker, service, this::isPulled, threads.reading);
         new PopReports(clients.registry(), consumers, service.reports(), unordered).enter(broker);
 
         // A group may move between pull and pop, so the earlier features ask pop about it.
@@ -355,6 +356,17 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
     @Override
     public boolean hasConsumers(String group) {
         return consumers.hasOpen(group);
+    }
+
+    /** Whether an online member pulls a topic. */
+    public boolean isPulled(String group, String topic) {
+        ConsumerGroup online = clients.registry().group(group);
+        return online != null
+                && online.members().stream()
+                        .filter(member -> member.subscriptions().containsKey(topic))
+                        .anyMatch(member -> member.membership().isPushed()
+                                ? !assignsPop(group, topic)
+                                : !"CONSUME_POP".equals(member.membership().consumeType()));
     }
 
     /** Whether Apache RocketMQ's push consumers of a group are told to pop from a topic. */

@@ -27,11 +27,12 @@ import io.pharos.remoting.Handler;
 import io.pharos.store.StoreRefused;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the attributes of {@link PopMode} to the broker: their checks, their report and their metrics. Thread-safe. */
 record PopModes(StateLog log, Topics topics, Clients clients, Clock clock) implements PopClient.Members {
-    void enter(Contributions broker, PopService service, Executor disk) {
+    void enter(Contributions broker, PopService service, BiPredicate<String, String> isPulled, Executor disk) {
         broker.extend(GroupCheck.class, (before, after) -> check(after, service));
         KeyReports reports = service.keyReports();
         // A key is part of a message, so it takes the same right to the topic as a query of messages.
@@ -40,7 +41,8 @@ record PopModes(StateLog log, Topics topics, Clients clients, Clock clock) imple
                         disk,
                         GetBlockedKeys.SPEC,
                         Handler.answering((request, exchange) ->
-                                Reply.ok(reports.describe(request).encode())));
+                                Reply.ok(reports.describe(request, isPulled.test(request.group(), request.topic()))
+                                        .encode())));
         broker.metrics(metrics -> {
             metrics.server()
                     .gauge(

@@ -32,6 +32,14 @@ class ProgressTrackerTest {
     }
 
     @Test
+    void aKeyIsBlockedWhileTheRestOfItsQueueMoves() {
+        IntFunction<List<Queue>> queues = second -> List.of(new Queue("t", 0, State.OWED, 0, 9L + second, 5, 4, 1));
+
+        assertThat(after(60, POP, queues)).isEmpty();
+        assertThat(after(60, new Mode(true, false, true), queues)).containsExactly(Cause.BLOCKED);
+    }
+
+    @Test
     void orderedMessageBlocksAfterTheTimeoutThoughOtherQueuesMove() {
         IntFunction<List<Queue>> queues = second -> List.of(queue(0, 5, 9, 4), queue(1, second, second, 0));
 

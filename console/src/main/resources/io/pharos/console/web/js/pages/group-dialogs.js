@@ -22,6 +22,13 @@ const orderedField = (initial) =>
         hint: t("gRPC consumers receive each queue in order, as a FIFO topic needs."),
     });
 
+const attributesField = () =>
+    field({
+        name: "attributes",
+        label: t("Set attributes"),
+        hint: t("Optional. For example: {0}", "key.max.inflight=1"),
+    });
+
 /** @param {Closable} props */
 export function CreateGroup({ onClose }) {
     /** @param {FormValues} values */
@@ -34,6 +41,7 @@ export function CreateGroup({ onClose }) {
         field({ name: "name", label: t("Name"), hint: t("Letters, digits and the characters _ - % |") }),
         clusterField(),
         retriesField(t("Optional. The default is 16.")),
+        attributesField(),
         orderedField(false),
     );
 }
@@ -49,6 +57,13 @@ export function EditGroup({ group, onClose }) {
         { title: t("Edit {0}", group.name), submit: t("Save"), onSubmit, onClose },
         clusterField(),
         retriesField(t("Leave empty to keep it.")),
+        attributesField(),
+        Object.keys(group.attributes).length > 0 &&
+            field({
+                name: "removeAttributes",
+                label: t("Remove attributes"),
+                hint: t("Optional. For example: {0}", Object.keys(group.attributes).join(",")),
+            }),
         orderedField(group.ordered),
     );
 }

@@ -10,6 +10,7 @@ import { banner, emptyState, loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
 import { DeadLetters } from "./dead-letters.js";
 import { EditGroup } from "./group-dialogs.js";
+import { blockedKeys } from "./group-keys.js";
 import { groupStatus, memberCount } from "./groups.js";
 import { forgetAction, skipAction } from "./repairs.js";
 import { ResetOffsets } from "./reset.js";
@@ -120,7 +121,7 @@ function summary(group, complete) {
     const ages = group.queues.filter(({ lag }) => lag > 0).map(({ ageMillis }) => ageMillis);
     const oldest = complete && !ages.includes(null) ? ages.reduce((max, age) => Math.max(max ?? 0, age ?? 0), 0) : null;
     // Only members tell the brokers their mode.
-    const mode = group.broadcasting ? t("Broadcasting") : t("Clustering");
+    const mode = group.broadcasting || group.broadcastInstances !== null ? t("Broadcasting") : t("Clustering");
     return stats([
         [t("Lag"), count(group.lag), t("messages")],
         [t("Oldest unconsumed message"), group.lag === 0 || group.broadcasting ? none() : known(oldest, duration)],
@@ -194,12 +195,13 @@ export function Group({ name, tab }) {
                 ? h(DeadLetters, { group: name })
                 : tab === "members"
                   ? members(group)
-                  : queues(group),
+                  : el("div.stack", blockedKeys(group), queues(group)),
         ];
     };
     const badges = current && [
         groupStatus(current.members.length, current.findings.length, complete, current.paused),
         current.ordered && badge("info", t("Ordered group")),
+        ...Object.entries(current.attributes).map(([key, value]) => badge("plain", `${key}=${value}`)),
     ];
     return page({ title: name, parent: [t("Consumer groups"), "/groups"], badges, actions }, loaded(resource, content));
 }

@@ -140,9 +140,10 @@ export const forgetAction = (group, topics) =>
 
 /**
  * @param {string} group
- * @param {Api.Queue} queue
+ * @param {Api.Queue | Api.BlockedKey} queue
+ * @param {number} [offset] of the message, unless it is the oldest
  */
-export const skipAction = (group, { topic, broker, queueId }) =>
+export const skipAction = (group, { topic, broker, queueId }, offset) =>
     action({
         label: t("Skip"),
         style: "small",
@@ -150,7 +151,7 @@ export const skipAction = (group, { topic, broker, queueId }) =>
             h(Repair, {
                 title: t("Skip message"),
                 target: path`/groups/${group}/skip`,
-                fields: { topic, broker, queueId: String(queueId) },
+                fields: { topic, broker, queueId: String(queueId), ...(offset !== undefined && { offset: `${offset}` }) },
                 summary: () => t("This message becomes a dead letter. Later ones that were already pulled may repeat."),
                 confirm: (effects) => ({ offset: effects[0]?.from, id: effects[0]?.id }),
                 done: t("Skipped the message"),

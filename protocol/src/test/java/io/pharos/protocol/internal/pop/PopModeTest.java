@@ -1,0 +1,34 @@
+package io.pharos.protocol.internal.pop;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pharos.protocol.broker.GroupConfig;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PopModeTest {
+    @ParameterizedTest
+    @CsvSource({
+        "key.max.inflight=0, false, a number from 1 to 1000000",
+        "key.max.inflight=many, false, a number from 1 to 1000000",
+        "key.property=tenant, false, set both",
+        "key.max.inflight=1;key.property=, false, the name of a message property",
+        "key.max.inflight=1;key.property= a, false, no spaces",
+        "pop.broadcast=yes, false, 'one of [false, true]'",
+        "pop.broadcast=true;key.max.inflight=1, false, make the group ordered instead",
+        "pop.broadcast=true;lite.bind.topic=t, false, does not apply to lite topics",
+        "key.max.inflight=2, true, make the group unordered",
+        "key.max.inflight=1;key.property=tenant, true, make the group unordered"
+    })
+    void whatCannotWorkIsRefusedWithTheRemedy(String attributes, boolean ordered, String remedy) {
+        GroupConfig before = GroupConfig.of("g");
+        GroupConfig request = before.withOrder(ordered)
+                .withAttributes(Stream.of(attributes.split(";", -1))
+                        .map(pair -> pair.split("=", -1))
+                        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
+
+        assertThatThrownBy(() -> request.following(before)).hasMessageContaining(remedy);
+    }
+}
