@@ -2,6 +2,7 @@ package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.pop.NamedPop;
@@ -31,7 +32,7 @@ class StoredKeysTest {
             Broker broker = rig.broker(folder, SETTINGS);
 
             assertThat(BrokerRig.bodies(rig.ask(broker, pop("keys", "any")))).containsExactly("a1");
-            assertThat(BrokerRig.bodies(rig.ask(broker, pop("caches", "done")))).isEmpty();
+            assertThat(rig.ask(broker, pop("caches", "done")).code()).isEqualTo(PopCodes.POLLING_TIMEOUT);
             assertThat(BrokerRig.bodies(rig.ask(broker, pop("caches", "late")))).containsExactly("a2", "c0");
             assertThat(BrokerRig.bodies(rig.ask(broker, pop("caches", "behind"))))
                     .containsExactly("a0", "a1", "b0", "a2", "c0");

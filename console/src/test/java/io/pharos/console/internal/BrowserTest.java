@@ -15,7 +15,7 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
 import io.pharos.protocol.broker.PopMessage;
-import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;

@@ -15,7 +15,7 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
-import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import java.util.ArrayList;

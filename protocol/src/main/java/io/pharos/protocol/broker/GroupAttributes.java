@@ -3,9 +3,9 @@ package io.pharos.protocol.broker;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.pause.GroupPause;
-import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
@@ -47,7 +47,7 @@ final class GroupAttributes {
         allowed.put(PopMode.BROADCAST, Set.of("true", "false"));
         String subject = "group [" + request.name() + "]";
         Map<String, String> after = AttributeChanges.apply(subject, before, request.attributes(), allowed);
-        String conflict = PopMode.problemOf(after, request.consumeMessageOrderly());
+        String conflict = PopAttributes.problemOf(after, request.consumeMessageOrderly());
         if (conflict != null) {
             throw new RequestFailed(ResponseCode.INVALID_PARAMETER, subject + ": " + conflict);
         }

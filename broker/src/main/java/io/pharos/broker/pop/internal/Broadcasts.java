@@ -1,12 +1,12 @@
 package io.pharos.broker.pop.internal;
 
-import static io.pharos.protocol.internal.pop.PopMode.SILENCE;
+import static io.pharos.protocol.internal.keys.PopMode.SILENCE;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.pop.NamedPop;
-import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;

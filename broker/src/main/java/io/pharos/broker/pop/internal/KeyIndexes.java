@@ -6,7 +6,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.keys.PopMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.ReadResult;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.pop.GetBlockedKeys;
-import io.pharos.protocol.internal.pop.PopMode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;

@@ -1,9 +1,9 @@
 package io.pharos.broker.pop.internal;
 
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.ListPopRetries;
-import io.pharos.protocol.internal.pop.PopMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.pharos.broker.queue.internal.ReadPermit;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.route.Names;
 import io.pharos.store.QueueName;
 import java.io.IOException;

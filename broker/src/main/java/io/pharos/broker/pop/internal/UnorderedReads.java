@@ -6,7 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;

@@ -12,7 +12,7 @@ import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;

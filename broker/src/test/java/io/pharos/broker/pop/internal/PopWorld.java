@@ -12,7 +12,7 @@ import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
-import io.pharos.protocol.internal.pop.PopMode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;

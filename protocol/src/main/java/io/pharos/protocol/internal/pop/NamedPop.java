@@ -1,6 +1,5 @@
 package io.pharos.protocol.internal.pop;
 
-import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
@@ -39,8 +38,7 @@ public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, i
 
     /** The batch size in the header of a pop; 0 if it has none. */
     public static int batchSizeOf(ExtFields request) {
-        Long size =
-                new FieldReader(PopMessage.SPEC.name(), request).optionalNumber(BATCH_SIZE_FIELD, 1, Integer.MAX_VALUE);
+        Long size = new FieldReader("POP_MESSAGE", request).optionalNumber(BATCH_SIZE_FIELD, 1, Integer.MAX_VALUE);
         return size == null ? 0 : (int) Math.min(size, BulkPop.MAX_MESSAGES);
     }
 

@@ -151,7 +151,12 @@ export const skipAction = (group, { topic, broker, queueId }, offset) =>
             h(Repair, {
                 title: t("Skip message"),
                 target: path`/groups/${group}/skip`,
-                fields: { topic, broker, queueId: String(queueId), ...(offset !== undefined && { offset: `${offset}` }) },
+                fields: {
+                    topic,
+                    broker,
+                    queueId: String(queueId),
+                    ...(offset !== undefined && { offset: `${offset}` }),
+                },
                 summary: () => t("This message becomes a dead letter. Later ones that were already pulled may repeat."),
                 confirm: (effects) => ({ offset: effects[0]?.from, id: effects[0]?.id }),
                 done: t("Skipped the message"),

@@ -1,14 +1,13 @@
-package io.pharos.protocol.internal.pop;
+package io.pharos.protocol.broker;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.protocol.broker.GroupConfig;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PopModeTest {
+class PopAttributesTest {
     @ParameterizedTest
     @CsvSource({
         "key.max.inflight=0, false, a number from 1 to 1000000",

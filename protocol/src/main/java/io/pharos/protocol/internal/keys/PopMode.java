@@ -1,7 +1,6 @@
-package io.pharos.protocol.internal.pop;
+package io.pharos.protocol.internal.keys;
 
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.broker.LiteGroup;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +27,6 @@ public record PopMode(int maxInflight, String keyProperty, boolean broadcast) {
     public static final Duration SILENCE = Duration.ofMinutes(2);
 
     public static final PopMode DEFAULT = new PopMode(0, ORDERING_KEY, false);
-
-    private static final int MAX_PROPERTY_CHARS = 128;
 
     /** The default for a group that does not exist. */
     public static PopMode of(@Nullable GroupConfig group) {
@@ -60,33 +57,5 @@ public record PopMode(int maxInflight, String keyProperty, boolean broadcast) {
     /** Whether the messages of one ordering key arrive in order, whatever the consumer asks for. */
     public boolean keepsOrder() {
         return maxInflight == 1 && keyProperty.equals(ORDERING_KEY);
-    }
-
-    /** Why a group's settings cannot work together, with the remedy; null if they can. */
-    public static @Nullable String problemOf(Map<String, String> attributes, boolean ordered) {
-        PopMode mode = of(attributes);
-        String property = mode.keyProperty;
-        if (property.isEmpty()
-                || property.length() > MAX_PROPERTY_CHARS
-                || !property.equals(property.strip())
-                || property.chars().anyMatch(Character::isISOControl)) {
-            return KEY_PROPERTY + " must be the name of a message property, such as tenant, with 1 to "
-                    + MAX_PROPERTY_CHARS + " characters and no spaces around it";
-        }
-        if (attributes.containsKey(KEY_PROPERTY) && !mode.hasKeys()) {
-            return KEY_PROPERTY + " has no effect without " + MAX_INFLIGHT + "; set both, or remove both";
-        }
-        if (mode.hasKeys() && mode.broadcast) {
-            return MAX_INFLIGHT + " cannot be combined with " + BROADCAST
-                    + "; for a broadcast in order, make the group ordered instead";
-        }
-        if ((mode.hasKeys() || mode.broadcast) && attributes.containsKey(LiteGroup.BIND_TOPIC)) {
-            return (mode.broadcast ? BROADCAST : MAX_INFLIGHT) + " does not apply to lite topics; use a group without "
-                    + LiteGroup.BIND_TOPIC;
-        }
-        return ordered && mode.hasKeys() && !mode.keepsOrder()
-                ? "an ordered group keeps its order only with " + MAX_INFLIGHT + "=1 and without " + KEY_PROPERTY
-                        + "; use that, or make the group unordered"
-                : null;
     }
 }
