@@ -279,10 +279,11 @@ class RotationTest {
             startReplicas(settings, "--tls-ca " + trusted);
             for (String command : commands) {
                 shell(command);
-                if (command.contains("server.pem")) {
-                    rig.awaitOutput("doctor --tls-ca " + directory.resolve("new-ca.pem"), "No problems found");
+                if (!command.contains("server.pem")) {
                     continue;
                 }
+                rig.awaitOutput("doctor --tls-ca " + directory.resolve("new-ca.pem"), "No problems found");
+                // The servers that have not restarted yet must connect with the authority that they have reloaded.
                 rig.connectWith(TlsClientConfig.trusting(trusted), null);
                 try (PharosClient client = PharosClient.builder(running.nameServer(1))
                         .tls(TlsClientConfig.trusting(trusted))

@@ -4,16 +4,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.protocol.auth.Credential;
+import io.pharos.base.Clock;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.TlsClientConfig;
-import io.pharos.server.access.Credentials;
-import io.pharos.server.access.CredentialsFile;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -76,7 +72,13 @@ final class ConnectionOptions {
     private boolean verifyHost;
 
     AdminConfig resolve(Map<String, String> variables) {
-        return new AdminConfig(addresses(variables), timeout, tls(variables), credential());
+        return credentials == null
+                ? new AdminConfig(addresses(variables), timeout, tls(variables), null)
+                : new AdminConfig(
+                        addresses(variables),
+                        new SigningFile(credentials, Clock.system())::current,
+                        timeout,
+                        tls(variables));
     }
 
     private List<String> addresses(Map<String, String> variables) {
@@ -115,22 +117,5 @@ final class ConnectionOptions {
                 List.of(),
                 List.of(),
                 verifyHost);
-    }
-
-    private @Nullable Credential credential() {
-        if (credentials == null) {
-            return null;
-        }
-        try {
-            Collection<Credentials.Entry> all =
-                    CredentialsFile.open(credentials).current().all();
-            if (all.size() != 1) {
-                throw AdminException.invalid("--credentials " + credentials + " has " + all.size()
-                        + " credentials; give a file with the one to sign with");
-            }
-            return all.iterator().next().credential();
-        } catch (IOException unusable) {
-            throw AdminException.invalid(String.valueOf(unusable.getMessage()));
-        }
     }
 }
