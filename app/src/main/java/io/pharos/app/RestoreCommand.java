@@ -36,6 +36,9 @@ import picocli.CommandLine.Spec;
         description = "Rebuilds a broker's store from the backup in tiered storage.",
         sortOptions = false)
 final class RestoreCommand implements Callable<Integer> {
+    private static final String DRILL_NOTE =
+            "This is a drill: the copy writes nothing to the tier. Keep it away from the cluster's name servers and controllers.";
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -82,6 +85,10 @@ final class RestoreCommand implements Callable<Integer> {
             requireNoCommitLog(
                     config.place(BrokerKeys.STORE_PATH_COMMIT_LOG), config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
             try (ObjectStore objects = ObjectStores.openExisting(url, S3Keys.settings(config))) {
+                if (drill && Restore.handBack(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR))) {
+                    line.getOut().println("The tier belongs to its former owner again. " + DRILL_NOTE);
+                    return ClientCommand.DONE;
+                }
                 print(line, config, Restore.run(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR), !drill));
             }
             return ClientCommand.DONE;
@@ -121,7 +128,7 @@ final class RestoreCommand implements Callable<Integer> {
                                 + StorageText.size(result.storedBytes()) + ".",
                         "Start the broker on this directory with tieredStoreUrl=" + url + ".",
                         drill
-                                ? "This is a drill: the copy writes nothing to the tier. Keep it away from the cluster's name servers and controllers."
+                                ? DRILL_NOTE
                                 : "This store now owns the tier. Start the other replicas with empty directories.")
                 .forEach(text -> line.getOut().println(Terminal.safe(text)));
     }

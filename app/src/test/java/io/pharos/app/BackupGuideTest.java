@@ -80,6 +80,7 @@ class BackupGuideTest {
             assertThat(rig.broker(1).config().values().toString())
                     .contains(url)
                     .doesNotContain(Minio.ACCESS_KEY, Minio.SECRET_KEY);
+            assertThat(offline(asWritten(DRILL).replace(" --drill", "")).out()).contains("now owns the tier");
             assertThat(offline(asWritten(DRILL)).out()).contains("This is a drill");
             sent.addAll(rig.send(1, "after the drill", 1, 10));
             awaitBackup();

@@ -43,7 +43,11 @@ record Owner(Catalog.Identity identity, String broker) {
     }
 
     void write(ObjectStore objects) throws IOException {
-        objects.put(KEY, (String.join("\n", lines()) + "\n").getBytes(StandardCharsets.UTF_8));
+        objects.put(KEY, encode());
+    }
+
+    byte[] encode() {
+        return (String.join("\n", lines()) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     private List<String> lines() {
@@ -101,7 +105,8 @@ record Owner(Catalog.Identity identity, String broker) {
                 && owner.identity.generation() > own.generation()) {
             throw new IOException(objects.url() + " belongs to another store, which pharos restore has created and no"
                     + " broker has run yet, so nothing is uploaded or deleted. If that restore lacked --drill by mistake,"
-                    + " delete its directory and replace the object " + KEY + " with the lines "
+                    + " repeat it with --drill. If its directory is gone, replace the object " + KEY
+                    + " with the lines "
                     + new Owner(own, broker).lines());
         } else if (own == null || !new Owner(own, broker).equals(owner)) {
             throw new IOException(objects.url() + " belongs to another store" + describe(owner)

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * depend on them. The broker's first start completes it ({@link PendingRestore}).
  */
 public final class Restore {
+    /** The object {@code owner} as it was before the restore. */
+    private static final String FORMER_OWNER = "former.owner";
+
     private Restore() {}
 
     /**
@@ -72,6 +75,25 @@ public final class Restore {
         } finally {
             Directories.delete(staged);
         }
+    }
+
+    /**
+     * Turns a restore into a drill, and gives the tier back to its former owner.
+     *
+     * @return false unless the directory has a restore that owns the tier, and on which no broker has started
+     */
+    public static boolean handBack(ObjectStore objects, Path storeRoot) throws IOException {
+        Path pending = storeRoot.resolve(PendingRestore.DIRECTORY);
+        if (!Files.exists(pending.resolve(FORMER_OWNER))) {
+            return false;
+        }
+        TierState state = new TierState();
+        state.restore(Files.readAllBytes(pending.resolve(TierState.NAME)));
+        boolean owns = new Owner(Objects.requireNonNull(state.catalog().identity()), "").equals(Owner.read(objects));
+        if (owns) {
+            objects.put(Owner.KEY, Files.readAllBytes(pending.resolve(FORMER_OWNER)));
+        }
+        return owns;
     }
 
     private static void requireEmpty(Path directory) throws IOException {
@@ -139,6 +161,9 @@ public final class Restore {
         catalog.continueAs(identity, new Catalog.Backup(key, manifest.offset(), manifest.millis()));
         FileOps.system().writeAndSync(staged.resolve(TierState.NAME), TierState.encode(catalog));
         if (takeOver) {
+            if (owner != null) {
+                FileOps.system().writeAndSync(staged.resolve(FORMER_OWNER), owner.encode());
+            }
             new Owner(identity, "").write(objects);
         }
         return new Result(
