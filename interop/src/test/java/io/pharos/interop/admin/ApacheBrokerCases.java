@@ -25,8 +25,11 @@ import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
 import io.pharos.admin.internal.drain.StopWrite;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.group.OffsetReset;
+import io.pharos.admin.internal.message.DeadLetterResend;
 import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.message.LetterFilter;
 import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -158,6 +161,14 @@ abstract class ApacheBrokerCases {
         String id = send(broker, topic, "first", Map.of()).msgId();
         broker.call(new SendBack(MessageId.parse(id).physicalOffset(), "oncall", -1, null, topic, false, 3));
         await().until(() -> bodies(new DeadLetters(client).list("oncall", 9)).size() == 1);
+        assertThat(new GroupPauses(client).set(Scope.ALL, "oncall", true))
+                .isNotEmpty()
+                .allMatch(outcome -> outcome.detail().contains("cannot pause a group"));
+        DeadLetterResend resend = new DeadLetterResend(client, "oncall", false);
+        assertThat(resend.plan(new LetterFilter(Instant.EPOCH, null, null, null, null, null), 1)
+                        .apply())
+                .anyMatch(outcome -> outcome.detail().contains("cannot resend a selection"));
+        assertThat(resend.one("first").detail()).contains("it stays pending");
 
         admin.groups().planReset("oncall", topic, "apache", 0, 1).apply();
 
