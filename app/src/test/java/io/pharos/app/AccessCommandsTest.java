@@ -341,9 +341,13 @@ class AccessCommandsTest {
                 .replaceAll("(?s).*\"id\":\"(\\w+)\".*", "$1");
         deniedUntilGranted("group skip billing -t orders --queue 0", "Sub Topic:orders");
         admin("acl grant oncall Sub Topic:%DLQ%billing");
+        deniedUntilGranted("dlq resend billing --topic orders", "Sub Group:billing");
+        admin("acl grant oncall Create Group:billing");
+        cluster.ok("group pause billing" + as("oncall"));
         deniedUntilGranted("dlq drop billing --id " + id, "Delete Topic:%DLQ%billing");
         deniedUntilGranted("topic purge orders", "Delete Topic:orders");
         admin("group create audit");
+        assertThat(cluster.fails("group pause audit" + as("oncall"))).contains("has no permission");
         deniedUntilGranted("group forget audit -t orders", "Update Group:audit");
     }
 

@@ -21,6 +21,8 @@ import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.RepairSteps.DropLetter;
 import io.pharos.app.generated.step.RepairSteps.Forget;
 import io.pharos.app.generated.step.RepairSteps.Purge;
+import io.pharos.app.generated.step.RepairSteps.ReadAroundPause;
+import io.pharos.app.generated.step.RepairSteps.ResendByKey;
 import io.pharos.app.generated.step.RepairSteps.ResetQueue;
 import io.pharos.app.generated.step.RepairSteps.Skip;
 import io.pharos.app.generated.step.Step;
@@ -106,6 +108,17 @@ final class OwedPrograms {
                 single(SEND, POP, new ResizeTopic(TOPIC, 1), new Reset(GROUP, TOPIC, Reset.Target.EARLIEST)),
                 "a purge ends the receipts of its messages",
                 single(SEND, holdThree, new Advance(5), SEND, new Purge(TOPIC, true), DESCRIBE, POP),
+                "a pause uses no retry, and keeps a reset",
+                single(
+                        SEND,
+                        holdThree,
+                        new Advance(5),
+                        new ReadAroundPause(GROUP, QUEUE),
+                        PULL,
+                        new Reset(GROUP, TOPIC, Reset.Target.EARLIEST),
+                        new ReadAroundPause(GROUP, QUEUE)),
+                "a letter that was resent by its key is not resent with the rest",
+                single(SEND, PULL, GIVE_UP, GIVE_UP, new ResendByKey(GROUP, 0), RESEND, new PullRetries(GROUP)),
                 "a skip keeps the other receipts",
                 single(SEND, holdThree, new Acknowledge(GROUP, 0), SKIP, DESCRIBE, new Acknowledge(GROUP, 1), DESCRIBE),
                 "a reset ends the receipts that keep a group from forgetting a topic",
