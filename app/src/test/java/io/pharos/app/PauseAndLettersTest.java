@@ -131,7 +131,7 @@ class PauseAndLettersTest {
         cluster.ok("group reset workers -t jobs --to earliest -y");
         List<String> seen = new CopyOnWriteArrayList<>();
         client.consumer("workers").subscribe("jobs").listen(message -> seen.add(message.text()));
-        List.of(a, b).forEach(broker -> TestCluster.send(broker, "jobs", "job"));
+        List.of(a, b).forEach(broker -> TestCluster.send(broker, "jobs", "job", "KEYS=job"));
 
         cluster.ok("group update workers --max-retries 3");
         Path file = directory.resolve("cluster.yaml");
@@ -142,6 +142,7 @@ class PauseAndLettersTest {
         assertThat(cluster.ok("export")).contains("paused: true");
         assertThat(cluster.fails("doctor")).containsOnlyOnce("pharos group resume workers");
         assertThat(cluster.run("drain status a").out()).contains("pharos group resume workers");
+        await().until(() -> cluster.run("message trace jobs --key job").out().contains("the group is paused"));
         assertThat(seen).isEmpty();
 
         cluster.ok("apply -f " + Files.writeString(file, "groups: {workers: {paused: false}}"));

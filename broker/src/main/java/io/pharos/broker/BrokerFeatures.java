@@ -228,6 +228,7 @@ final class BrokerFeatures {
                 new Tracer.Sources(
                         storage,
                         state.topics,
+                        consumers.polls::isPaused,
                         sends.timers.timers(),
                         sends.transactions,
                         state.delays,

@@ -67,6 +67,13 @@ record GroupStates(Tracer.Sources sources) {
      * @param topic that the group subscribes to. The record may be in a retry topic
      */
     State of(String group, String topic, MessageRecord record) {
+        State state = byPosition(group, topic, record);
+        return state.kind == Kind.PENDING && sources.paused().contains(group)
+                ? new State(Kind.PENDING, state.detail + "; the group is paused")
+                : state;
+    }
+
+    private State byPosition(String group, String topic, MessageRecord record) {
         if (sources.lite().groupsOf(topic).contains(group)) {
             return inLiteTopic(group, record);
         }

@@ -8,6 +8,7 @@ import io.pharos.broker.lite.internal.LiteProgress;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.pop.internal.PopService;
+import io.pharos.broker.queue.internal.PausedGroups;
 import io.pharos.broker.retry.internal.DroppedLetters;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.timer.internal.Timers;
@@ -41,6 +42,7 @@ public final class Tracer {
     public record Sources(
             StorageFeature storage,
             Topics topics,
+            PausedGroups paused,
             Timers timers,
             TransactionsFeature transactions,
             DelayedMessages delays,
