@@ -67,7 +67,7 @@ public final class SettlingBroker implements AutoCloseable {
         settle();
     }
 
-    /** Uploads the log to the second tier, and writes the snapshot without which no segment could be deleted. */
+    /** Uploads the log to tiered storage, and writes the snapshot without which no segment could be deleted. */
     public void upload() {
         settle();
         join(broker.features().feature(TierFeature.class).runNow());

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operators' repairs of messages that only the second tier has, and in a stored directory. */
+/** Operators' repairs of messages that only tiered storage has, and in a stored directory. */
 class RepairsTest {
     private static final String GROUP = "consumers";
     private static final String LETTERS = "%DLQ%" + GROUP;

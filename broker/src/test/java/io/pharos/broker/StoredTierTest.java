@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens a killed broker's store with its second tier. Never regenerate it. The message at offset 0 has expired, the next one is
+ * Opens a killed broker's store with its tiered storage. Never regenerate it. The message at offset 0 has expired, the next one is
  * only in the tier, and the last one is in both.
  */
 class StoredTierTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker with a second tier after lost files, during an outage and after a restore. */
+/** A broker with tiered storage after lost files, during an outage and after a restore. */
 class TierRecoveryTest {
     @TempDir
     Path folder;

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients' requests for messages that only the second tier has. */
+/** Clients' requests for messages that only tiered storage has. */
 @Tag(Tags.INTEGRATION)
 class TierTest {
     @TempDir

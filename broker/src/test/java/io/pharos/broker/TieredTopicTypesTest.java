@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lite and priority topics whose messages are only in the second tier, have expired, or come from a backup. */
+/** Lite and priority topics whose messages are only in tiered storage, have expired, or come from a backup. */
 class TieredTopicTypesTest {
     private static final String JOBS = "Jobs";
 

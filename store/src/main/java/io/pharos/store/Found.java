@@ -118,7 +118,7 @@ public final class Found {
     /**
      * Adds a record as it is stored. Adjacent records share one buffer.
      *
-     * @param segment retained by the caller, unless this {@link #holds} it; null for a record of the second tier
+     * @param segment retained by the caller, unless this {@link #holds} it; null for a record of tiered storage
      */
     void add(MessageRecord record, @Nullable Segment segment, int count, int unpackedBytes) {
         if (segment == null) {

@@ -10,7 +10,7 @@ import java.util.List;
  * @param indexedMillis store time of the last indexed message; 0 for none
  * @param indexedOffset commit log offset of the last indexed message; 0 for none
  * @param unsearchedToMillis messages up to this store time may be missing, because the search has reached a limit or the
- *     second tier has failed; -1 if the search is complete
+ *     tiered storage has failed; -1 if the search is complete
  */
 public record KeyMatches(
         List<MessageRecord> messages, long indexedMillis, long indexedOffset, long unsearchedToMillis) {

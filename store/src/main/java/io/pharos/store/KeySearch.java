@@ -195,7 +195,7 @@ final class KeySearch implements TierReader.KeyCandidates {
                 || (keys != null && List.of(keys.split(" ", -1)).contains(query.key()));
     }
 
-    /** Continues in the second tier. During an outage, a search that has local matches returns those. */
+    /** Continues in tiered storage. During an outage, a search that has local matches returns those. */
     private void searchTier(int[] hashes) {
         TierReads tier = reader.tier();
         long logStart = reader.logStart();

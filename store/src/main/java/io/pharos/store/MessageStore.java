@@ -156,7 +156,7 @@ public final class MessageStore implements AutoCloseable {
         return replica;
     }
 
-    /** What a second tier needs. Not part of the public API. */
+    /** What tiered storage needs. Not part of the public API. */
     public LocalTier localTier() {
         return new StoreTiering(log, queues, reader, retention);
     }

@@ -99,7 +99,7 @@ final class QueueReader {
         tier = second;
     }
 
-    /** Null unless a second tier is in use. */
+    /** Null unless tiered storage is in use. */
     @Nullable
     TierReads tier() {
         TierReads second = tier;
@@ -203,7 +203,7 @@ final class QueueReader {
             throw failure;
         }
         if (collected != null && (log.start() != logStart || localMin < queue.lastMin()) && tier() != null) {
-            // The messages of a segment that was deleted meanwhile were skipped, although the second tier has them.
+            // The messages of a segment that was deleted meanwhile were skipped, although tiered storage has them.
             collected.release();
             return read(topic, queueId, offset, maxMessages, maxBytes, filter, mayBlock);
         }

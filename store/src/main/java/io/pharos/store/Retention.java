@@ -207,12 +207,12 @@ final class Retention {
         expiry = topics;
     }
 
-    /** Whether records before the log's start may be unexpired, and are in no second tier. Thread-safe. */
+    /** Whether records before the log's start may be unexpired, and are not in tiered storage. Thread-safe. */
     boolean lacksUnexpired() {
         return log.start() > (isTiered() ? uploadedTo.getAsLong() : 0) && firstMillis > expiredBeforeMillis();
     }
 
-    /** Whether the log's newest record has expired, or a second tier keeps the group's old records. Thread-safe. */
+    /** Whether the log's newest record has expired, or tiered storage keeps the group's old records. Thread-safe. */
     boolean isExpired() {
         return isTiered() || writer.mark().storeMillis() <= expiredBeforeMillis();
     }

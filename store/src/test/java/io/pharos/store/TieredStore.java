@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/** Gives a store a second tier in a directory, without a broker: its catalog changes directly. */
+/** Gives a store tiered storage in a directory, without a broker: its catalog changes directly. */
 final class TieredStore implements AutoCloseable {
     final Catalog catalog = new Catalog();
     final ObjectStore objects;

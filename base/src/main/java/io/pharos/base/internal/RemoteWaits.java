@@ -3,7 +3,7 @@ package io.pharos.base.internal;
 import java.io.IOException;
 
 /**
- * Whether the current thread may wait for a remote service, such as the bucket of a second tier. The thread's owner
+ * Whether the current thread may wait for a remote service, such as the bucket of tiered storage. The thread's owner
  * sets the policy, because a read deep in the store cannot know what other work it would delay.
  */
 public final class RemoteWaits {

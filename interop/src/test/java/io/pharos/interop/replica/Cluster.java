@@ -75,7 +75,7 @@ final class Cluster implements AutoCloseable {
         MigratedStore.reuseTopic(this);
     }
 
-    /** The directory of the second tier, if there is one. */
+    /** The directory of tiered storage, if there is one. */
     Optional<Path> bucket() {
         return bucket;
     }

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A secured cluster of three nodes with a second tier serves a Spring Boot application and Apache RocketMQ's clients, which keep
+ * A secured cluster of three nodes with tiered storage serves a Spring Boot application and Apache RocketMQ's clients, which keep
  * running through a failover and a restore. The tier is on MinIO if the PATH has it, and otherwise in a directory.
  */
 @Tag(Tags.CLUSTER)

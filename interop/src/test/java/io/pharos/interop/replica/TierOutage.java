@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The second tier is unreachable while the log grows and the master is killed. */
+/** Tiered storage is unreachable while the log grows and the master is killed. */
 record TierOutage() implements Fault {
     @Override
     public boolean isPossible(Cluster cluster) {

@@ -1,4 +1,4 @@
-/** The second tier in an S3 bucket, on the AWS SDK. */
+/** Tiered storage in an S3 bucket, on the AWS SDK. */
 @NullMarked
 package io.pharos.s3.internal;
 

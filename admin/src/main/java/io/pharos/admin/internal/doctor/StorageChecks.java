@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Checks the second tier and the retention's clock of a master. */
+/** Checks tiered storage and the retention's clock of a master. */
 final class StorageChecks {
     private static final String WINDOW_KEY = "tieredWindowSeconds";
 

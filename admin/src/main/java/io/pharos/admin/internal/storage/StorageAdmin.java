@@ -28,7 +28,7 @@ public final class StorageAdmin {
     /** One broker's status. */
     public record Status(String broker, StorageStatus storage) {}
 
-    /** One broker's verification; {@code result} is null if it has no second tier. */
+    /** One broker's verification; {@code result} is null if it has no tiered storage. */
     public record Verification(String broker, VerifyTier.@Nullable Answer result) {
         public boolean isIntact() {
             return result == null || result.missing() + result.corrupt() == 0;
@@ -51,7 +51,7 @@ public final class StorageAdmin {
                         broker.name() + " does not report its storage; it needs a current Pharos broker"));
     }
 
-    /** What an operator who retires a broker must know about its second tier; empty if the local disk has every message. */
+    /** What an operator who retires a broker must know about its tiered storage; empty if the local disk has every message. */
     public static Optional<String> tierWarning(BrokerClient broker, KeyValues config) {
         if (!config.has("tieredStoreUrl")) {
             return Optional.empty();

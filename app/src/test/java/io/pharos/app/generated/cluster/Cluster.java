@@ -74,7 +74,7 @@ public abstract class Cluster implements AutoCloseable {
         running().forEach(broker -> master(broker).broker().expire());
     }
 
-    /** Uploads a group's log to the second tier. */
+    /** Uploads a group's log to tiered storage. */
     public void upload(String broker) {
         master(broker).broker().upload();
     }

@@ -17,7 +17,7 @@ public final class Settings {
     /** Each broker group gets a directory in place of this value. */
     static final String OWN_TIER = "own";
 
-    /** A second tier, and a local disk that keeps no uploaded segment. */
+    /** Tiered storage, and a local disk that keeps no uploaded segment. */
     public static final Map<String, String> TIER = Map.of("tieredStoreUrl", OWN_TIER, "tieredLocalBytes", "1");
 
     static final Credential ADMIN = new Credential("admin", ADMIN_SECRET);

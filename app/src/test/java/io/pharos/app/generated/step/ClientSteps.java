@@ -187,7 +187,7 @@ public final class ClientSteps {
 
         @Override
         public boolean isPossible(World world) {
-            // A check that must read the second tier is repeated only after the clock has moved.
+            // A check that must read tiered storage is repeated only after the clock has moved.
             return world.areAllUp() && !open(world).isEmpty() && !world.cluster.has(Settings.TIER);
         }
 

@@ -16,7 +16,7 @@ import io.pharos.protocol.internal.storage.StorageStatus;
 import java.util.List;
 import java.util.Map;
 
-/** How messages leave the local disk: they expire, or move to the second tier. */
+/** How messages leave the local disk: they expire, or move to tiered storage. */
 public final class RetentionSteps {
 
     /** A topic that no group reads, whose messages fill the segments of the commit log. */

@@ -227,7 +227,7 @@ public final class ViewSteps {
                     .toList();
             List<Message> visible =
                     world.model.group(group).visible(List.of(world.model.queue(queue)), world.model.now());
-            // A read ends where the second tier does.
+            // A read ends where tiered storage does.
             boolean isWhole =
                     all.isEmpty() || (all.size() < PopMessage.MAX_MESSAGES && !world.cluster.has(Settings.TIER));
             int shown = isWhole ? visible.size() : Math.min(seen.size(), visible.size());

@@ -8,7 +8,7 @@ public interface ReadPacer {
     /** What a group's rates count. */
     enum Unit {
         MESSAGES,
-        /** Bytes of messages that come from the disk or the second tier. */
+        /** Bytes of messages that come from the disk or tiered storage. */
         COLD_BYTES
     }
 

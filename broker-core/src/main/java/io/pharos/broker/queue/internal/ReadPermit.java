@@ -72,7 +72,7 @@ public final class ReadPermit {
                 });
     }
 
-    /** Whether the message at an offset would be read from the disk or the second tier. Does not block. */
+    /** Whether the message at an offset would be read from the disk or tiered storage. Does not block. */
     public static boolean isCold(QueueSource source, QueueName queue, long offset) {
         return locate(source, queue, offset) == Location.COLD;
     }

@@ -29,7 +29,7 @@ public final class WorkLoop implements MasterService {
     /** Bounds the lateness after the wall clock jumps forward. */
     private static final long MAX_SLEEP_MILLIS = 1_000;
 
-    /** No step waits for the second tier, because all work shares the thread. */
+    /** No step waits for tiered storage, because all work shares the thread. */
     private static final int MAX_REMOTE_REQUESTS = 32;
 
     private final Scheduler thread;

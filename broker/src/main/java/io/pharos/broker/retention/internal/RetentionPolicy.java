@@ -33,7 +33,7 @@ public final class RetentionPolicy implements TopicExpiry {
     /**
      * Follows the topics' attributes from now on.
      *
-     * @param hasTier whether a second tier keeps what the broker's retention deletes
+     * @param hasTier whether tiered storage keeps what the broker's retention deletes
      */
     public RetentionPolicy(Topics topics, RetentionTable table, LongSupplier brokerMillis, boolean hasTier) {
         this.topics = topics;

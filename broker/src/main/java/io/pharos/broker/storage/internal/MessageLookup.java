@@ -52,7 +52,7 @@ public final class MessageLookup {
     /**
      * The message that begins at an offset.
      *
-     * @throws java.io.UncheckedIOException if the disk or the second tier does not respond
+     * @throws java.io.UncheckedIOException if the disk or tiered storage does not respond
      */
     public Optional<MessageRecord> at(long physicalOffset, Scope scope) {
         return store.recordAt(physicalOffset).filter(record -> isVisible(record, scope));
@@ -61,7 +61,7 @@ public final class MessageLookup {
     /**
      * The messages with a key or a tag.
      *
-     * @throws java.io.UncheckedIOException if the disk or the second tier does not respond
+     * @throws java.io.UncheckedIOException if the disk or tiered storage does not respond
      */
     public Matches find(KeyQuery query, Scope scope) {
         KeyMatches all = store.find(query);

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker's second tier. Every replica follows the catalog and reads from the tier; only the master writes to it. A broker
+ * A broker's tiered storage. Every replica follows the catalog and reads from the tier; only the master writes to it. A broker
  * without an object store still follows the catalog, so that it neither skips nor deletes what its group relies on.
  */
 public final class Tier implements MasterService, AutoCloseable {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * How a broker uses its second tier.
+ * How a broker uses its tiered storage.
  *
  * @param window the longest time that a record waits for its upload
  * @param localBytes the size of the log above which uploaded segments are deleted; 0 for no limit

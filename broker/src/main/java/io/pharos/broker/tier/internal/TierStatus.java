@@ -1,7 +1,7 @@
 package io.pharos.broker.tier.internal;
 
 /**
- * A replica's view of its second tier.
+ * A replica's view of its tiered storage.
  *
  * @param url empty if this broker has none
  * @param storedBytes the size of all packs

@@ -1,4 +1,4 @@
-/** The second tier of a broker: its replicated catalog, uploads, expiry, backups and the restore. */
+/** Tiered storage of a broker: its replicated catalog, uploads, expiry, backups and the restore. */
 @NullMarked
 package io.pharos.broker.tier.internal;
 

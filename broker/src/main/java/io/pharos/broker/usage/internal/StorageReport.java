@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Measures a replica's storage. Thread-safe. It reads consume queues, and never calls the second tier. */
+/** Measures a replica's storage. Thread-safe. It reads consume queues, and never calls tiered storage. */
 public final class StorageReport {
     /** The newest messages of a queue, whose mean size stands for all. */
     private static final int SAMPLED_MESSAGES = 128;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskPercent -1 if it is unknown
  * @param topicCount the measured topics that have messages or a retention; {@code topics} lists the largest
  * @param clockJumpMillis a jump of the wall clock that retention does not follow yet; negative for one back
- * @param tier null without a second tier
+ * @param tier null without tiered storage
  */
 public record StorageStatus(
         long nowMillis,
@@ -31,7 +31,7 @@ public record StorageStatus(
     private static final JsonMapper JSON = JsonMapper.LENIENT.with(Topic.class, Topic::read, JsonMapper.LENIENT::write);
 
     /**
-     * The second tier.
+     * Tiered storage.
      *
      * @param storedBytes after compression
      * @param lagMillis the age of the oldest record that is not uploaded

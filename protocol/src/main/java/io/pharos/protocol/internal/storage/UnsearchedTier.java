@@ -2,7 +2,7 @@ package io.pharos.protocol.internal.storage;
 
 import java.time.Instant;
 
-/** Marks the response to a query by key that has stopped at a limit, or has not covered the whole second tier. */
+/** Marks the response to a query by key that has stopped at a limit, or has not covered all tiered storage. */
 public final class UnsearchedTier {
     /** The latest store time of the messages that were not searched, in epoch milliseconds. */
     public static final String FIELD = "pharosUnsearchedTo";

@@ -1,4 +1,4 @@
-/** Object storage for the second tier: a directory, or an S3 bucket through the module {@code pharos-s3}. */
+/** Object storage for tiered storage: a directory, or an S3 bucket through the module {@code pharos-s3}. */
 @NullMarked
 package io.pharos.store.internal.object;
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of the second tier, and where each queue starts in them. It changes only by confirmed log records, on every
+ * The objects of tiered storage, and where each queue starts in them. It changes only by confirmed log records, on every
  * replica alike. Changes come from one thread at a time, and reads from any.
  */
 public final class Catalog {

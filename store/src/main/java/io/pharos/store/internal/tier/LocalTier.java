@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** What the second tier needs from the local store. Thread-safe; calls may wait for the disk. */
+/** What tiered storage needs from the local store. Thread-safe; calls may wait for the disk. */
 public interface LocalTier {
     /**
-     * Extends all reads to a second tier.
+     * Extends all reads to tiered storage.
      *
      * @param uploadedTo the log offset before which segments may be deleted; {@link Long#MAX_VALUE} while no tier is in use
      * @param localBytes how much of the log stays once it is uploaded; 0 for as much as retention keeps

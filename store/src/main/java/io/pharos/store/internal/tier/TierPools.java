@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The bounded pools that read from a second tier. Their threads exist only while there is work. Thread-safe. */
+/** The bounded pools that read from tiered storage. Their threads exist only while there is work. Thread-safe. */
 public final class TierPools implements AutoCloseable {
     private static final int DOWNLOAD_THREADS = 8;
     private static final int MAX_WAITING_DOWNLOADS = 256;

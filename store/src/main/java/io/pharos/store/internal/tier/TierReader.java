@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads messages from the second tier. An empty result means that the catalog has no such message: an outage or a wrong
+ * Reads messages from tiered storage. An empty result means that the catalog has no such message: an outage or a wrong
  * checksum is always an {@link IOException}. Thread-safe. A method that declares that exception may block.
  */
 public final class TierReader {

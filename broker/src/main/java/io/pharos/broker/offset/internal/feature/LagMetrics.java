@@ -39,7 +39,7 @@ record LagMetrics(
 
     private static final int MAX_DETAIL_SERIES = 5_000;
 
-    /** Downloads from the second tier that a gauge starts for later scrapes. It waits for none. */
+    /** Downloads from tiered storage that a gauge starts for later scrapes. It waits for none. */
     private static final int MAX_DOWNLOADS = 16;
 
     void register() {
@@ -123,7 +123,7 @@ record LagMetrics(
     private long ageMillis(Queue at, long offset) {
         long stored =
                 offset < at.max() && at.unconsumed() > 0 ? storeQueues.storeTime(at.topic(), at.queueId(), offset) : 0;
-        // A message in the second tier is at least as old as the local log.
+        // A message in tiered storage is at least as old as the local log.
         stored = stored < 0 ? oldestLocalMillis.getAsLong() : stored;
         return stored > 0 ? Math.max(0, clock.wallMillis() - stored) : 0;
     }

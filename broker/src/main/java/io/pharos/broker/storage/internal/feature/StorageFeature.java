@@ -93,7 +93,7 @@ public final class StorageFeature implements Feature {
         scheduler = new WorkLoop(delaying, clock, state::applied);
     }
 
-    /** The store needs the library for its second tier, and for the batches of producers that use this method. */
+    /** The store needs the library for its tiered storage, and for the batches of producers that use this method. */
     private static void loadZstandard(BrokerConfig config) throws IOException {
         try {
             ZstdLibrary.load(config.place(BrokerKeys.STORE_PATH_ROOT_DIR));

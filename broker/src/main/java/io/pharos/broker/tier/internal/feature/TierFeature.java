@@ -107,7 +107,7 @@ public final class TierFeature implements Feature {
         });
     }
 
-    /** Uploads and deletes without waiting for a window or a period. Completes at once without a second tier. */
+    /** Uploads and deletes without waiting for a window or a period. Completes at once without tiered storage. */
     public CompletableFuture<Void> runNow() {
         return thread == null
                 ? CompletableFuture.completedFuture(null)

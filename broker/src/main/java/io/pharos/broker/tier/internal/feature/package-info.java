@@ -1,4 +1,4 @@
-/** Plugs the second tier into a broker. */
+/** Plugs tiered storage into a broker. */
 @NullMarked
 package io.pharos.broker.tier.internal.feature;
 

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The requests and metrics that show what a broker stores, and the verification of its second tier. */
+/** The requests and metrics that show what a broker stores, and the verification of its tiered storage. */
 public final class UsageFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(UsageFeature.class);
     private static final int MAX_EXAMPLES = 20;
