@@ -97,6 +97,18 @@ class RosterGuideTest {
     }
 
     @Test
+    void theFirstTopicOfANewBrokerGroupBringsTheGroupsThatKeepAnOrder() throws Exception {
+        cluster.ok("group update billing --attribute key.max.inflight=1");
+        cluster.ok("group create ledger --ordered");
+        BrokerClient second = cluster.startBroker("broker-b");
+
+        cluster.ok("topic create payments");
+
+        assertThat(second.groups().get("billing").attributes()).containsEntry("key.max.inflight", "1");
+        assertThat(second.groups().get("ledger").consumeMessageOrderly()).isTrue();
+    }
+
+    @Test
     void singleTopicIsExtended() throws Exception {
         BrokerClient second = cluster.startBroker("broker-b");
 

@@ -8,6 +8,7 @@ import io.pharos.app.generated.step.GroupSteps.CopyOffsets;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.Resend;
 import io.pharos.app.generated.step.GroupSteps.Reset;
+import io.pharos.app.generated.step.KeySteps;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.MoveMaster;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
@@ -25,6 +26,7 @@ import io.pharos.app.generated.step.RepairSteps.ReadAroundPause;
 import io.pharos.app.generated.step.RepairSteps.ResendByKey;
 import io.pharos.app.generated.step.RepairSteps.ResetQueue;
 import io.pharos.app.generated.step.RepairSteps.Skip;
+import io.pharos.app.generated.step.RetentionSteps;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
@@ -55,6 +57,16 @@ final class OwedPrograms {
     static Map<String, Program> all() {
         Map<String, Program> all = new HashMap<>(retries());
         all.putAll(lagAndRepairs());
+        all.put(
+                "a key continues at once when retention has deleted its message",
+                single(
+                        new RetentionSteps.SetRetention(TOPIC, 1),
+                        new KeySteps.SetKeyLimit(GROUP, 1),
+                        SEND,
+                        new Pop(GROUP, QUEUE, true, 32, false),
+                        new RetentionSteps.PassLongTime(65, false),
+                        SEND,
+                        POP));
         return all;
     }
 

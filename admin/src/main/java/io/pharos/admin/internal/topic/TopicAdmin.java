@@ -137,12 +137,14 @@ public final class TopicAdmin {
                                 .map(Map.Entry::getKey))
                 .distinct()
                 .toList();
-        return ChangeExecutor.run(ChangePlan.of(
-                ChangePlan.Kind.ADDITIVE,
-                tables,
-                (broker, topics) -> verified(
-                                broker, topic, settings, () -> createOn(broker, topics, fresh, settings, elsewhere))
-                        .requiringProtectionOf(TopicExtension.isServing(broker, topics) ? List.of() : serving)));
+        return ChangeExecutor.run(ChangePlan.of(ChangePlan.Kind.ADDITIVE, tables, (broker, topics) -> {
+            List<BrokerClient> earlier = TopicExtension.isServing(broker, topics) ? List.of() : serving;
+            return verified(broker, topic, settings, () -> {
+                        TopicExtension.addConfiguredGroups(earlier, broker);
+                        return createOn(broker, topics, fresh, settings, elsewhere);
+                    })
+                    .requiringProtectionOf(earlier);
+        }));
     }
 
     /** Apache RocketMQ 4.9 keeps no attributes, so only queues and the permission are read back. */

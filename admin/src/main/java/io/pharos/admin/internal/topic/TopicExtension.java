@@ -6,16 +6,19 @@ import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.protocol.broker.GetAllGroupConfig;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.protocol.broker.TablePage;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +84,34 @@ public final class TopicExtension {
             addModes(target, modes);
         }
         put.accept(topic.permission());
+    }
+
+    /**
+     * Gives a broker group without topics the consumer groups that have an order or attributes elsewhere. Their consumers would
+     * otherwise create them there without either. Apache RocketMQ would refuse the attributes.
+     */
+    static void addConfiguredGroups(Collection<BrokerClient> sources, BrokerClient target) {
+        Map<String, GroupConfig> groups = new TreeMap<>();
+        sources.forEach(source -> source.client()
+                .find(
+                        source.ref().address(),
+                        new GetAllGroupConfig(TablePage.WHOLE),
+                        ResponseCode.NO_PERMISSION,
+                        GroupTable::decode)
+                .ifPresent(table -> table.groups().forEach(groups::putIfAbsent)));
+        // An attribute may name another group, as a lane names its base.
+        Set<String> named = new HashSet<>();
+        groups.values().forEach(group -> named.addAll(group.attributes().values()));
+        groups.values()
+                .removeIf(group -> !group.consumeMessageOrderly()
+                        && group.attributes().isEmpty()
+                        && !named.contains(group.name()));
+        if (!groups.isEmpty() && target.runtime().supportsDrain()) {
+            groups.keySet().removeAll(target.groups().keySet());
+            groups.values().stream()
+                    .sorted(Comparator.comparing(group -> !named.contains(group.name())))
+                    .forEach(target::putGroup);
+        }
     }
 
     /** Whether groups pull or pop, as these brokers have it. None from a broker that cannot list that, or not to this caller. */

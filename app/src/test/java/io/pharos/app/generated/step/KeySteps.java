@@ -22,6 +22,13 @@ public final class KeySteps {
 
     private KeySteps() {}
 
+    /** Those of a group with a limit; none for 0. */
+    static Map<String, String> attributesOf(int limit) {
+        return limit == 0
+                ? Map.of()
+                : Map.of("key.max.inflight", Integer.toString(limit), "key.property", "TAGS", "priority.factor", "0");
+    }
+
     /** The doctor reports the members of a group with keys that pull. */
     static boolean isAboutPullingMember(World world, Finding finding) {
         return finding.check() == Finding.Check.POP_MODE
@@ -48,8 +55,7 @@ public final class KeySteps {
 
         @Override
         public void run(World world) {
-            Map<String, String> attributes =
-                    Map.of("key.max.inflight", Integer.toString(limit), "key.property", "TAGS", "priority.factor", "0");
+            Map<String, String> attributes = attributesOf(Math.max(1, limit));
             GroupChange change = limit == 0
                     ? new GroupChange(MANY_RETRIES, null, Map.of(), attributes.keySet())
                     : new GroupChange(MANY_RETRIES, null, attributes);

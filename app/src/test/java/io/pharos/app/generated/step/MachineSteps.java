@@ -88,7 +88,8 @@ public final class MachineSteps {
 
         static void afterStart(World world) {
             for (Group group : world.model.groups()) {
-                World.succeed(new GroupAdmin(world.admin()).create(Scope.ALL, group.name(), group.maxRetries()));
+                World.succeed(new GroupAdmin(world.admin())
+                        .create(Scope.ALL, group.name(), group.maxRetries(), KeySteps.attributesOf(group.keyLimit())));
             }
             world.reconnect();
             world.settle();

@@ -164,12 +164,7 @@ final class KeyScan {
     /** The messages of these ranges have expired or were dropped, or they are corrupt. */
     private void endMissing(KeyQueue queue, List<Long> ranges) {
         for (int i = 0; i < ranges.size(); i += 2) {
-            if (queue.state.nextLeased(ranges.get(i)) < ranges.get(i + 1)) {
-                queue.state
-                        .leasedByPopTime(ranges.get(i), ranges.get(i + 1))
-                        .forEach((time, offsets) ->
-                                plan.submit(new PopChange.Ack(queue.name, offsets, time), index::markOutdated));
-            }
+            plan.endLeases(index, queue, ranges.get(i), ranges.get(i + 1));
         }
         plan.submit(new PopChange.Skip(queue.name, queue.state.position().cursor(), ranges), index::markOutdated);
     }

@@ -206,8 +206,25 @@ final class PopPlan {
     void addDue(KeyIndex index, KeyQueue queue) throws IOException {
         queue.state.used(context.setup().clock().monotonicNanos());
         PopQueue.Offer offer = index.offerDue(queue, nowMillis, Math.min(room(), PopMessage.MAX_MESSAGES));
-        if (!offer.due().isEmpty()) {
+        if (offer.due().isEmpty()) {
+            return;
+        }
+        long min = context.source().minOffset(queue.name.topic(), queue.name.queueId());
+        if (offer.due().get(0).offset() < min) {
+            endLeases(index, queue, 0, min);
+            tryAgain();
+        } else {
             addDue(queue.name, queue.state, offer, false);
+        }
+    }
+
+    /** Ends the leases of messages that are gone, from one offset to before another, and frees their keys at once. */
+    void endLeases(KeyIndex index, KeyQueue queue, long from, long to) {
+        if (queue.state.nextLeased(from) < to) {
+            queue.state.leasedByPopTime(from, to).forEach((time, offsets) -> {
+                submit(new PopChange.Ack(queue.name, offsets, time), index::markOutdated);
+                offsets.forEach(offset -> index.turns.finish(queue.message(offset)));
+            });
         }
     }
 
