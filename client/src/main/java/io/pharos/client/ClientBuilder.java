@@ -10,7 +10,9 @@ import io.pharos.client.internal.Namespace;
 import io.pharos.client.internal.Network;
 import io.pharos.client.internal.RouteCache;
 import io.pharos.client.internal.tracing.BothObservers;
+import io.pharos.client.internal.tracing.InheritedProperties;
 import io.pharos.client.internal.tracing.Observer;
+import io.pharos.client.message.Message;
 import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.client.route.WatcherSettings;
 import io.pharos.protocol.auth.Credential;
@@ -38,6 +40,7 @@ public final class ClientBuilder {
     private @Nullable TlsClientConfig tls;
     private @Nullable Credential credential;
     private @Nullable String traceTopic;
+    private List<String> inherited = List.of();
     private @Nullable Function<Namespace, Observer> tracing;
 
     ClientBuilder(String addresses) {
@@ -132,6 +135,20 @@ public final class ClientBuilder {
         return this;
     }
 
+    /**
+     * A message that a listener sends on its own thread inherits these properties from the message that it handles, unless it
+     * sets them itself. The mark of a lane thus follows a chain of services. A batch passes on the values that all its messages
+     * share. Default: none.
+     */
+    public ClientBuilder inheritProperties(String... names) {
+        for (String name : names) {
+            // Refuses the names that an application cannot set.
+            Message unused = Message.of("any", "any").withProperty(name, "any");
+        }
+        inherited = List.of(names);
+        return this;
+    }
+
     /** Creates the client. Connections are opened on first use. */
     public PharosClient connect() {
         EventLoop timer = new EventLoop("pharos-timer");
@@ -164,6 +181,7 @@ public final class ClientBuilder {
                             prefix,
                             traceTopic);
             Observer records = traces == null ? Observer.NONE : traces;
+            Observer traced = tracing == null ? records : new BothObservers(tracing.apply(prefix), records);
             return new PharosClient(
                     nameServers,
                     new ClientContext(
@@ -179,7 +197,7 @@ public final class ClientBuilder {
                     routes,
                     timer,
                     traces,
-                    tracing == null ? records : new BothObservers(tracing.apply(prefix), records));
+                    inherited.isEmpty() ? traced : new BothObservers(new InheritedProperties(inherited), traced));
         } catch (RuntimeException failure) {
             timer.close();
             throw failure;

@@ -40,6 +40,7 @@ final class ConnectionSettings {
     ClientBuilder client(String connection) {
         ClientBuilder builder = PharosClient.builder(String.join(";", properties.nameServersOf(connection)))
                 .namespace(properties.namespaceOf(connection))
+                .inheritProperties(properties.inheritProperties().toArray(String[]::new))
                 .requestTimeout(properties.requestTimeout());
         String name = text(properties.clientName());
         if (!name.isEmpty()) {

@@ -27,6 +27,7 @@ import org.springframework.util.unit.DataSize;
  * @param useJackson2 Whether payloads are converted with Jackson 2, although Jackson 3 is present.
  * @param failFast Whether the startup fails if the cluster is down. Otherwise listeners start once it is up.
  * @param observationEnabled Whether sends and listener calls are observed. Defaults to true with Micrometer Tracing.
+ * @param inheritProperties Message properties, such as the mark of a lane, that a listener passes on to the messages that it sends.
  * @param connections Further connections by name, to other clusters or with other credentials.
  */
 @ConfigurationProperties(prefix = "pharos", ignoreUnknownFields = false)
@@ -45,6 +46,7 @@ public record PharosProperties(
         @DefaultValue("false") boolean useJackson2,
         @DefaultValue("true") boolean failFast,
         @Nullable Boolean observationEnabled,
+        @DefaultValue List<String> inheritProperties,
         @DefaultValue Map<String, Connection> connections,
         @DefaultValue Admin admin,
         @DefaultValue Producer producer,
