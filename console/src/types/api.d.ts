@@ -153,6 +153,18 @@ declare namespace Api {
         ordered: boolean;
         paused: boolean;
         leftTopics: { topic: string; unconsumed: number }[];
+        lanes: Lane[];
+    };
+    type Lane = {
+        group: string;
+        rule: string;
+        state: "base" | "open" | "closing" | "idle" | "closed";
+        lag: number;
+        rate: number;
+        delivered: number;
+        failures: number;
+        deadLetters: number;
+        problems: { problem: string; remedy: string }[];
     };
     type Effect = {
         broker: string;

@@ -8,6 +8,7 @@ import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.group.GroupKeys;
 import io.pharos.admin.internal.group.GroupPauses;
+import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.admin.internal.group.MessageSkip;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.TopicForgetting;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -226,6 +228,32 @@ public final class Groups {
     public Plan planForget(String group, String topic) {
         return Plan.of(
                 session, () -> new TopicForgetting(session.client(), session.scope(), new GroupTopic(group, topic)));
+    }
+
+    /** A base group and then its lanes, given the name of any of them; empty if the group neither is nor has a lane. */
+    public List<LaneDescription> lanes(String group) {
+        return session.run(() ->
+                session.complete(new LaneAdmin(session.client()).describe(session.scope(), group)).stream()
+                        .map(row -> new LaneDescription(
+                                row.group(),
+                                row.rule(),
+                                row.state().name().toLowerCase(Locale.ROOT),
+                                row.lag(),
+                                row.rate(),
+                                row.delivered(),
+                                row.failures(),
+                                row.deadLetters()))
+                        .toList());
+    }
+
+    /** Closes a lane until {@link #openLane}, and waits until its base group has the messages that it has not finished. */
+    public void closeLane(String lane) {
+        session.change(() -> new LaneAdmin(session.client()).setClosed(session.scope(), lane, true));
+    }
+
+    /** Lets a closed lane take messages again while it has a running consumer. */
+    public void openLane(String lane) {
+        session.change(() -> new LaneAdmin(session.client()).setClosed(session.scope(), lane, false));
     }
 
     private Scope only(String broker) {

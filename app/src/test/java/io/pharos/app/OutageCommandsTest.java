@@ -19,6 +19,7 @@ import io.pharos.base.Clock;
 import io.pharos.console.internal.Console;
 import io.pharos.console.internal.ConsoleConfig;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.route.TopicConfig;
@@ -213,6 +214,14 @@ class OutageCommandsTest {
                         "fence lift --topic chats",
                         on -> !cluster.run("fence list").out().contains("chats")),
                 each("00110", "transaction commit kept -y", on -> !listed(on, "transaction list", "kept")),
+                each(
+                        "00110",
+                        "group close canary",
+                        on -> LaneSettings.of(on.groups().get("canary")).closed()),
+                each(
+                        "00110",
+                        "group open canary",
+                        on -> !LaneSettings.of(on.groups().get("canary")).closed()),
                 each("00110", "transaction rollback dropped -y", on -> !listed(on, "transaction list", "dropped")),
                 one(
                         "00000",
@@ -446,6 +455,8 @@ class OutageCommandsTest {
                         "topic create probes --queues 1",
                         "topic create chats --queues 1 --attribute message.type=LITE",
                         "group create billing --max-retries 3",
+                        "group create stable",
+                        "group create canary --attribute lane.of=stable --attribute lane.percent=5",
                         "group create gateways --attribute lite.bind.topic=chats",
                         "user create shop",
                         "acl grant shop Pub Topic:orders",

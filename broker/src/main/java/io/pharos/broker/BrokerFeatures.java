@@ -21,6 +21,10 @@ import io.pharos.broker.handler.internal.feature.ProgressFeature;
 import io.pharos.broker.handler.internal.feature.RepairFeature;
 import io.pharos.broker.handler.internal.feature.SettingsFeature;
 import io.pharos.broker.handler.internal.feature.StallsFeature;
+import io.pharos.broker.lane.internal.LaneContext;
+import io.pharos.broker.lane.internal.LaneQueues;
+import io.pharos.broker.lane.internal.LaneTraces;
+import io.pharos.broker.lane.internal.feature.LanesFeature;
 import io.pharos.broker.lite.internal.feature.LiteFeature;
 import io.pharos.broker.mirror.internal.feature.MirrorFeature;
 import io.pharos.broker.offset.Offsets;
@@ -89,6 +93,7 @@ final class BrokerFeatures {
             NameServers nameServers,
             ClientsFeature clients,
             GroupQueues queues,
+            LaneQueues lanes,
             LongPolls polls,
             PullFeature pull,
             ProgressFeature progress) {}
@@ -145,7 +150,8 @@ final class BrokerFeatures {
         var clients = features.add(new ClientsFeature(
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
         var queues = new GroupQueues(store, state.letters.dropped());
-        LongPolls polls = features.add(new QueuesFeature(context, queues)).polls();
+        var lanes = new LaneQueues(queues, storage, state.groups, clients.locks()::isAnyHeld);
+        LongPolls polls = features.add(new QueuesFeature(context, lanes)).polls();
         features.add(new PauseFeature(state.groups, storage.state()));
         var pull = features.add(new PullFeature(
                 context,
@@ -162,7 +168,7 @@ final class BrokerFeatures {
                 context, clients, state.topics, state.groups, nameServers, pulls, pull.filters()));
         var progress = features.add(new ProgressFeature(
                 context, state.offsets, clients, pulls, state.stats, state.groups, state.letters.resent()));
-        return new Consumers(nameServers, clients, queues, polls, pull, progress);
+        return new Consumers(nameServers, clients, queues, lanes, polls, pull, progress);
     }
 
     private Sends addSends(State state, Consumers consumers) {
@@ -238,6 +244,7 @@ final class BrokerFeatures {
                         lite.progress(),
                         consumers.progress.lag(),
                         state.letters.dropped(),
+                        new LaneTraces(consumers.lanes),
                         consumers.pull.filters(),
                         context.clock()),
                 traces));
@@ -254,12 +261,13 @@ final class BrokerFeatures {
                 consumers.clients.registry(),
                 pops.service(),
                 pops::retryTopics,
+                consumers.lanes::isClosedLane,
                 retrying,
                 context.clock(),
                 context.logLimiter());
         features.add(new RetriesFeature(sources, storage, consumers.queues));
         var repairs = features.add(new RepairFeature(
-                consumers.queues,
+                consumers.lanes,
                 consumers.pull.filters(),
                 offsets,
                 state.groups,
@@ -284,6 +292,7 @@ final class BrokerFeatures {
                 state.stats,
                 consumers.nameServers,
                 access.rules()));
+        addLanes(state, consumers);
         var tables = new ApacheMaster.Tables(
                 state.topics, state.groups, state.offsets.table().replicated(), state.delays);
         var replication = features.add(new ReplicationFeature(
@@ -301,6 +310,23 @@ final class BrokerFeatures {
         features.add(new MigrationFeature(replication, promotion));
         features.add(new QuotaFeature(context, storage, state.topics, state.groups, frontEnds));
         features.add(new SettingsFeature(context, storage.state(), consumers.nameServers, replication));
+    }
+
+    /** After the administration, in whose requests lanes take part. */
+    private void addLanes(State state, Consumers consumers) {
+        var parts = new LaneContext(
+                context,
+                storage,
+                consumers.lanes,
+                state.topics,
+                state.groups,
+                state.offsets.table(),
+                consumers.clients,
+                features.feature(PopFeature.class),
+                consumers.pull.filters(),
+                state.delays,
+                consumers.progress.resets());
+        features.add(new LanesFeature(parts, consumers.polls, consumers.progress.lag(), state.stats, threads.lanes()));
     }
 
     private void afterPendingEvents(Runnable task) {

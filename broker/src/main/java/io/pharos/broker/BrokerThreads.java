@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * @param lookups runs single disk lookups for clients: offsets by time, messages that consumers send back
  * @param reading reads old messages from disk for consumers
  * @param filtering compiles and evaluates SQL92 filters
+ * @param lanes opens and closes lanes, and hands their messages back
  * @param http null if the endpoint is disabled
  */
 record BrokerThreads(
@@ -67,6 +68,7 @@ record BrokerThreads(
         WorkerPool lookups,
         WorkerPool reading,
         WorkerPool filtering,
+        WorkerPool lanes,
         ServerMetrics metrics,
         Vitals vitals,
         @Nullable HttpEndpoint http) {
@@ -120,6 +122,7 @@ record BrokerThreads(
                             "filters",
                             Math.max(POOL_THREADS, Runtime.getRuntime().availableProcessors() / 2),
                             POOL_QUEUE),
+                    new WorkerPool("lanes", 1, POOL_QUEUE),
                     metrics,
                     vitals,
                     http);
@@ -213,6 +216,7 @@ record BrokerThreads(
 
     /** Stops the threads that change state, after they have finished their queued tasks. */
     void stopWorkers() {
+        lanes.close();
         lookups.close();
         admin.close();
         reading.close();

@@ -74,6 +74,7 @@ class StateContractTest {
         HISTORIES.add(StateHistory.released("level2-stopped", "", shared));
         HISTORIES.add(StateHistory.released("quotas-killed", "", shared));
         HISTORIES.add(StateHistory.released("keys-killed", "", shared));
+        HISTORIES.add(StateHistory.released("lanes-killed", "", shared));
         for (String archive : List.of("lite-killed", "retention-stopped", "tier-ids-stopped", "users-stopped")) {
             HISTORIES.add(StateHistory.released(archive, "broker0", shared));
         }

@@ -1,5 +1,6 @@
 package io.pharos.spring;
 
+import io.pharos.protocol.internal.lane.LaneSettings;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -49,5 +50,15 @@ public record DeclaredGroup(
     /** Returns a copy whose gRPC consumers receive each queue in order. */
     public DeclaredGroup withOrder() {
         return new DeclaredGroup(name, maxRetries, attributes, connection, true);
+    }
+
+    /** Returns a copy that is a lane of a base group, and takes its messages with a property. The base group's name has no namespace. */
+    public DeclaredGroup asLaneOf(String base, String property, String value) {
+        return withAttribute(LaneSettings.OF, base).withAttribute(LaneSettings.MATCH, property + "=" + value);
+    }
+
+    /** Returns a copy that is a lane of a base group, and takes a percentage of its messages. */
+    public DeclaredGroup asLaneOf(String base, int percent) {
+        return withAttribute(LaneSettings.OF, base).withAttribute(LaneSettings.PERCENT, Integer.toString(percent));
     }
 }

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.LaneDescription;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.TopicDescription;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.client.message.Message;
+import io.pharos.client.message.ReceivedMessage;
 import io.pharos.junit.PharosExtension;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +162,49 @@ class DeclarationsTest extends StarterFixture {
                 .run(context -> assertThat(
                                 context.getBean(PharosAdmin.class).groups().isOrdered(group))
                         .isTrue());
+    }
+
+    static class Relay {
+        final CompletableFuture<ReceivedMessage> relayed = new CompletableFuture<>();
+        private final PharosTemplate template;
+
+        Relay(PharosTemplate template) {
+            this.template = template;
+        }
+
+        @PharosListener(topics = "${topic}", group = "${group}-canary")
+        void on(ReceivedMessage message) {
+            if (message.text().equals("first")) {
+                template.send(Message.of(message.topic(), "second"));
+            } else {
+                relayed.complete(message);
+            }
+        }
+    }
+
+    @Test
+    void declaredLaneGetsTheMessagesThatInheritItsMark() {
+        declaring(DeclaredTopic.named(topic).withQueues(1), 3)
+                .withBean(
+                        "lane",
+                        DeclaredGroup.class,
+                        () -> DeclaredGroup.named(group + "-canary").asLaneOf(group, "env", "gray"))
+                .withBean(Relay.class)
+                .withPropertyValues("pharos.inherit-properties=env")
+                .run(context -> {
+                    await().untilAsserted(() -> assertThat(
+                                    context.getBean(PharosAdmin.class).groups().lanes("shop%" + group))
+                            .map(LaneDescription::state)
+                            .containsExactly("base", "open"));
+                    context.getBean(PharosTemplate.class)
+                            .send(Message.of(topic, "first").withProperty("env", "gray"));
+
+                    assertThat(context.getBean(Relay.class)
+                                    .relayed
+                                    .get(1, TimeUnit.MINUTES)
+                                    .properties())
+                            .containsEntry("env", "gray");
+                });
     }
 
     @Test

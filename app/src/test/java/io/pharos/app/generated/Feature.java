@@ -24,6 +24,7 @@ enum Feature {
     KEYS(30),
     RETENTION(20),
     TIER(15),
+    LANES(25),
     USERS(15),
     QUOTAS(15);
 

@@ -3,12 +3,18 @@ package io.pharos.app.generated;
 import static io.pharos.app.generated.StepKind.kind;
 
 import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.model.Lanes;
 import io.pharos.app.generated.step.ClientSteps.AnswerChecks;
 import io.pharos.app.generated.step.ClientSteps.PollAll;
 import io.pharos.app.generated.step.ClientSteps.WhileJavaPolls;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroupAsRelease49;
 import io.pharos.app.generated.step.KeySteps.SetKeyLimit;
 import io.pharos.app.generated.step.KeySteps.WhileBroadcasting;
+import io.pharos.app.generated.step.LaneSteps;
+import io.pharos.app.generated.step.LaneSteps.CloseLane;
+import io.pharos.app.generated.step.LaneSteps.OpenLane;
+import io.pharos.app.generated.step.LaneSteps.ReadInLane;
+import io.pharos.app.generated.step.LaneSteps.ResetInLane;
 import io.pharos.app.generated.step.LiteSteps.AcknowledgeLite;
 import io.pharos.app.generated.step.LiteSteps.CreateLite;
 import io.pharos.app.generated.step.LiteSteps.LiteConsumerIdles;
@@ -64,6 +70,7 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.lite.ResetLiteOffset;
@@ -78,7 +85,11 @@ import java.util.stream.Stream;
 /** The steps of the features that have a file of their own in the package {@code step}. */
 final class FeatureKinds {
     static final List<StepKind> ALL = Stream.of(
-                    of(Feature.LITE_TOPICS, lite()), of(Feature.USERS, users()), of(Feature.QUOTAS, quotas()), others())
+                    of(Feature.LITE_TOPICS, lite()),
+                    of(Feature.USERS, users()),
+                    of(Feature.LANES, lanes()),
+                    of(Feature.QUOTAS, quotas()),
+                    others())
             .flatMap(List::stream)
             .toList();
 
@@ -115,6 +126,40 @@ final class FeatureKinds {
                 kind(LiteConsumerIdles.class, 1, dice -> new LiteConsumerIdles())
                         .only(Topology.SINGLE),
                 kind(ShowLite.class, 2, dice -> new ShowLite(), ListLiteTopics.SPEC));
+    }
+
+    private static List<StepKind> lanes() {
+        return List.of(
+                kind(
+                                OpenLane.class,
+                                8,
+                                dice -> new OpenLane(
+                                        dice.any(LaneSteps.LANES),
+                                        dice.topic(),
+                                        dice.oneOf(5, 50, 50),
+                                        dice.chance(40)),
+                                GetLanes.SPEC)
+                        .showsIn(Step.Sending.class, ReadInLane.class),
+                kind(CloseLane.class, 6, dice -> new CloseLane(dice.any(LaneSteps.LANES), dice.chance(30), dice.flip()))
+                        .needs(ReadInLane.class, ReadInLane.class)
+                        .showsIn(ReadInLane.class),
+                kind(
+                                ReadInLane.class,
+                                16,
+                                dice -> new ReadInLane(
+                                        laneOrBase(dice),
+                                        dice.queue(),
+                                        dice.oneOf(1, 3, 32),
+                                        dice.flip()
+                                                ? LaneSteps.Handling.FINISHES
+                                                : dice.any(List.of(LaneSteps.Handling.values()))))
+                        .needs(Step.Sending.class),
+                kind(ResetInLane.class, 2, dice -> new ResetInLane(laneOrBase(dice), dice.topic()))
+                        .showsIn(ReadInLane.class));
+    }
+
+    private static String laneOrBase(Dice dice) {
+        return dice.chance(35) ? Lanes.BASE : dice.any(LaneSteps.LANES);
     }
 
     private static List<StepKind> users() {

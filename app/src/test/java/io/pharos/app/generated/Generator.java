@@ -8,6 +8,7 @@ import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroup;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroupAsRelease49;
+import io.pharos.app.generated.step.LaneSteps;
 import io.pharos.app.generated.step.LiteSteps.CreateLite;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MachineSteps.StopBroker;
@@ -91,6 +92,9 @@ final class Generator {
         }
         if (dice.has(Feature.LITE_TOPICS)) {
             add(kindOf(CreateLite.class));
+        }
+        if (dice.has(Feature.LANES)) {
+            add(kindOf(LaneSteps.OpenLane.class));
         }
         if (outage == Outage.GROUP) {
             steps.add(new AddBroker("b"));

@@ -60,7 +60,7 @@ record OffsetLag(Offsets offsets, Queues queues, Directory directory, LagFacts f
         long max = queues.maxOffset(topic, queueId);
         long unconsumed = Math.max(0, max - first - acknowledged - facts.droppedFrom(group, topic, queueId, first));
         long inFlight = Math.max(0, Math.min(unconsumed, pulled - first - acknowledged));
-        return new Queue(topic, queueId, state, min, max, offset, unconsumed, inFlight);
+        return facts.shares().shareOf(group, new Queue(topic, queueId, state, min, max, offset, unconsumed, inFlight));
     }
 
     @Override

@@ -164,11 +164,21 @@ final class HeldPulls {
                 release();
             } else if (isResetPending() && polls.remove(queue, this)) {
                 afterReset();
-            } else if (!paused
-                    && (throttled ? hasTurn : reader.maxOffset(request) != offset)
-                    && polls.remove(queue, this)) {
+            } else if (!paused && (throttled ? hasTurn : hasUnread()) && polls.remove(queue, this)) {
                 wake();
             }
+        }
+
+        private boolean hasUnread() {
+            if (reader.maxOffset(request) == offset) {
+                return false;
+            }
+            boolean isWaiting =
+                    polls.source().isWaiting(request.consumerGroup(), request.topic(), request.queueId(), offset);
+            if (isWaiting) {
+                hasBacklog = true;
+            }
+            return !isWaiting;
         }
 
         @Override
@@ -284,6 +294,8 @@ final class HeldPulls {
         }
 
         void afterReset() {
+            // The messages that it has passed may be those that a lane has handed back.
+            offset = request.queueOffset();
             if (!isResetPending() || !isRedirectedBy(positions::decideAgain)) {
                 wake();
             }

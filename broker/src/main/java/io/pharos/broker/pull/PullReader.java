@@ -93,7 +93,9 @@ final class PullReader {
                 offset,
                 maxMessages(request),
                 maxBytes(request),
-                tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : filter);
+                tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : filter,
+                request.consumerGroup(),
+                false);
     }
 
     static int maxBytes(PullMessage request) {

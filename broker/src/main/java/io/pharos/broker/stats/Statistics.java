@@ -6,6 +6,7 @@ import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.Rates;
 import io.pharos.broker.pull.PullObserver;
 import io.pharos.broker.send.SendObserver;
+import io.pharos.broker.stats.internal.Failures;
 import io.pharos.broker.stats.internal.IncomingMessages;
 import io.pharos.protocol.broker.BrokerStats;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     private final Map<TopicGroup, Meter> sentBack = new ConcurrentHashMap<>();
     private final Map<TopicGroup, LongAdder> dead = new ConcurrentHashMap<>();
     private final IncomingMessages incoming = new IncomingMessages();
+    private final Failures failures = new Failures();
     private final Meter brokerPut = new Meter();
     private final Meter brokerGet = new Meter();
     private final Throughput throughput = new Throughput(ZoneId.systemDefault());
@@ -166,6 +168,11 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         throughput.looked(found, nanos);
     }
 
+    /** The failed deliveries of each group. Not part of the public API. */
+    public Failures failures() {
+        return failures;
+    }
+
     /** The broker-wide throughput. */
     public Throughput throughput() {
         return throughput;
@@ -181,6 +188,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         if (!names.isGroup.test(group)) {
             return;
         }
+        failures.add(group, 1);
         Meter meter = counters(sentBack, new TopicGroup(topic, group), Meter::new);
         if (meter != null) {
             meter.add(1);
@@ -259,6 +267,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
 
     /** Forgets a group that was deleted. */
     public void forgetGroup(String group) {
+        failures.forget(group);
         groups.keySet().removeIf(key -> key.group.equals(group));
         sentBack.keySet().removeIf(key -> key.group.equals(group));
         dead.keySet().removeIf(key -> key.group.equals(group));

@@ -174,6 +174,8 @@ class AccessTest {
                 "POST /groups/g/dead-letters/drop",
                 "DELETE /groups/g",
                 "POST /groups/g/dead-letters/resend",
+                "POST /groups/g/open",
+                "POST /groups/g/close",
                 "PATCH /brokers/broker-a/config",
                 "POST /brokers/broker-a/drain",
                 "DELETE /brokers/broker-a/drain");

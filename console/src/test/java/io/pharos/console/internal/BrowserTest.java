@@ -14,6 +14,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageId;
@@ -257,6 +258,20 @@ class BrowserTest {
             page.locator("dialog [type=submit]").click();
         }
         assertThat(button("Pause")).isVisible();
+    }
+
+    @Test
+    void closesAndOpensALane() {
+        broker.putGroup(GroupConfig.of("stable"));
+        broker.putGroup(GroupConfig.of("canary").withAttributes(Map.of("lane.of", "stable", "lane.match", "env=gray")));
+
+        open("/groups/stable");
+        assertThat(page.getByText("env=gray")).isVisible();
+        for (String change : List.of("Close lane", "Open lane")) {
+            button(change).click();
+            page.locator("dialog [type=submit]").click();
+        }
+        assertThat(button("Close lane")).isVisible();
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.ExchangeGroupStart;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetResentLetters;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.MarkResentLetters;
@@ -210,6 +211,7 @@ public final class BrokerRequests {
             GetResentLetters.SPEC,
             ForgetTopic.SPEC,
             GetStalls.SPEC,
+            GetLanes.SPEC,
             UserRequest.CREATE,
             UserRequest.UPDATE,
             UserRequest.DELETE,

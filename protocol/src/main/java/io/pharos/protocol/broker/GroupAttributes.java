@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.pop.UnorderedRead;
@@ -45,9 +46,16 @@ final class GroupAttributes {
         allowNumber(allowed, request, PopMode.MAX_INFLIGHT, 1, PopMode.MAX_INFLIGHT_LIMIT);
         allowed.put(PopMode.KEY_PROPERTY, Set.of(requested(request, PopMode.KEY_PROPERTY, "any")));
         allowed.put(PopMode.BROADCAST, Set.of("true", "false"));
+        allowed.put(LaneSettings.OF, Set.of(requested(request, LaneSettings.OF, "any")));
+        allowed.put(LaneSettings.MATCH, Set.of(requested(request, LaneSettings.MATCH, "any")));
+        allowed.put(LaneSettings.CLOSED, Set.of("true", "false"));
+        allowNumber(allowed, request, LaneSettings.PERCENT, 0, 100);
+        allowNumber(allowed, request, LaneSettings.IDLE_SECONDS, 1, LaneSettings.MAX_IDLE_SECONDS);
         String subject = "group [" + request.name() + "]";
         Map<String, String> after = AttributeChanges.apply(subject, before, request.attributes(), allowed);
         String conflict = PopAttributes.problemOf(after, request.consumeMessageOrderly());
+
+        conflict = conflict == null ? LaneAttributes.problemOf(request.name(), after) : conflict;
         if (conflict != null) {
             throw new RequestFailed(ResponseCode.INVALID_PARAMETER, subject + ": " + conflict);
         }

@@ -7,6 +7,7 @@ import io.pharos.admin.Topics;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Namespace;
+import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.spring.DeclaredGroup;
 import io.pharos.spring.DeclaredTopic;
 import io.pharos.spring.PharosConnections;
@@ -226,12 +227,14 @@ public final class Declarations implements SmartInitializingSingleton, Disposabl
 
     private void create(DeclaredGroup group) {
         String name = wireName(group.connection(), group.name());
+        Map<String, String> attributes = new TreeMap<>(group.attributes());
+        attributes.computeIfPresent(LaneSettings.OF, (key, base) -> wireName(group.connection(), base));
         try {
             Groups groups = connections.admin(group.connection()).groups();
             if (group.ordered()) {
-                groups.createOrdered(name, group.maxRetries(), group.attributes());
+                groups.createOrdered(name, group.maxRetries(), attributes);
             } else {
-                groups.create(name, group.maxRetries(), group.attributes());
+                groups.create(name, group.maxRetries(), attributes);
             }
         } catch (AdminFailure refused) {
             if (refused.reason() == AdminFailure.Reason.INVALID_ARGUMENT

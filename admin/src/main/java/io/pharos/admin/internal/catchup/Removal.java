@@ -2,6 +2,7 @@ package io.pharos.admin.internal.catchup;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.MissedChanges;
+import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
@@ -76,6 +77,9 @@ record Removal(Subject subject, long beforeMillis) {
     }
 
     void apply(BrokerClient target) {
+        if (subject.type() == Subject.Type.DELETED_GROUP) {
+            LaneAdmin.deleteIfLane(target, subject.name());
+        }
         target.topics(Set.copyOf(deletedTopics()))
                 .keySet()
                 .forEach(topic -> target.call(new DeleteTopicInBroker(topic)));

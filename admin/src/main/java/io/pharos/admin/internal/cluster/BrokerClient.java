@@ -29,6 +29,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
@@ -319,5 +320,15 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
     @Override
     public String toString() {
         return name();
+    }
+
+    /** A base group and its lanes; empty if the group is neither, or the broker has no lanes. */
+    public List<GetLanes.Row> lanes(String group) {
+        return client.find(
+                        ref.address(),
+                        new GetLanes(group),
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        GetLanes::decodeRows)
+                .orElse(List.of());
     }
 }

@@ -88,6 +88,7 @@ public final class Doctor {
         }
         List<BrokerClient> responding = List.copyOf(masters.keySet());
         findings.addAll(QuotaChecks.examine(client, responding));
+        findings.addAll(LaneChecks.examine(client, responding));
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(responding, broker -> examineMaster(broker, requireNonNull(masters.get(broker))));
         examined.value().values().forEach(findings::addAll);

@@ -27,6 +27,7 @@ public record Finding(Check check, String subject, String problem, String remedy
         DRIFT,
         DUPLICATE_BROKER,
         LEFT_TOPIC,
+        LANE,
         STORE_REPLACED,
         NO_PROGRESS,
         PAUSED_GROUP,

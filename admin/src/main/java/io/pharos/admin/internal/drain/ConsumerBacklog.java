@@ -178,7 +178,7 @@ final class ConsumerBacklog {
 
     /**
      * The snapshot decides whether a group is finished, because its order of reads misses no message. The number is the broker's,
-     * which knows what pop consumers have acknowledged.
+     * which knows what pop consumers have acknowledged. With lanes, only the broker knows which messages a group is owed at all.
      */
     private long reportedLag(GroupTopic key, long byOffsets) {
         if (byOffsets == 0 || !reportsLag) {
@@ -187,7 +187,7 @@ final class ConsumerBacklog {
         Optional<List<GetGroupLag.Queue>> reported = broker.lag(key.group(), key.topic());
         reportsLag = reported.isPresent();
         return reported.map(queues -> Math.max(
-                        1,
+                        broker.lanes(key.group()).isEmpty() ? 1 : 0,
                         queues.stream()
                                 .filter(queue -> queue.state() != GetGroupLag.State.REMOVED)
                                 .mapToLong(GetGroupLag.Queue::unconsumed)

@@ -142,6 +142,7 @@ public final class GroupAdmin {
         settings.check();
         Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
         tables.requireOneCluster();
+        LaneAdmin.requireSupport(tables.value().keySet(), settings.attributes());
         return ChangeExecutor.run(ChangePlan.of(
                 ChangePlan.Kind.ADDITIVE,
                 tables,
@@ -169,6 +170,7 @@ public final class GroupAdmin {
         change.check();
         Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
         tables.requireOneCluster();
+        LaneAdmin.requireSupport(tables.value().keySet(), change.attributes());
         if (tables.failures().isEmpty()
                 && tables.value().values().stream().noneMatch(groups -> groups.containsKey(group))) {
             throw AdminException.rejected("group " + group + " does not exist; run 'pharos group create'");
@@ -208,6 +210,7 @@ public final class GroupAdmin {
                         ChangePlan.Kind.DESTRUCTIVE,
                         tables,
                         (broker, topics) -> Step.of(() -> {
+                                    LaneAdmin.deleteIfLane(broker, group);
                                     ownTopics.stream()
                                             .filter(topics::containsKey)
                                             .forEach(topic -> broker.call(new DeleteTopicInBroker(topic)));

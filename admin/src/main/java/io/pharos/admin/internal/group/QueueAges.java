@@ -8,6 +8,7 @@ import io.pharos.admin.internal.group.GroupAdmin.QueueLag;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.internal.group.GetLanes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,8 @@ public final class QueueAges {
             List<String> findings,
             List<LeftTopic> leftTopics,
             boolean ordered,
-            boolean paused) {}
+            boolean paused,
+            List<GetLanes.Row> lanes) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
         Partial<Group> found = new GroupAdmin(client).describe(scope, name);
@@ -73,7 +75,8 @@ public final class QueueAges {
                                 .toList(),
                         group.leftTopics(),
                         group.ordered(),
-                        group.paused()));
+                        group.paused(),
+                        new LaneAdmin(client).describe(scope, name).value()));
     }
 
     private static List<Queue> queues(AdminClient client, Group group) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.pause.GroupPause;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,9 +116,12 @@ record GroupSettings(
         return members;
     }
 
-    /** A file that does not mention the pause must not end one, although it lists the other attributes. */
+    /** A file that does not mention the pause must not end one, although it lists the other attributes. Nor does it open a closed lane. */
     Map<String, String> attributesAfter(GroupConfig before) {
-        Map<String, String> wanted = Objects.requireNonNullElse(attributes, before.attributes());
+        Map<String, String> wanted = new TreeMap<>(Objects.requireNonNullElse(attributes, before.attributes()));
+        if (wanted.containsKey(LaneSettings.OF)) {
+            wanted.computeIfAbsent(LaneSettings.CLOSED, before.attributes()::get);
+        }
         return paused == null && wanted.containsKey(GroupPause.ATTRIBUTE)
                 ? wanted
                 : GroupPause.with(wanted, Objects.requireNonNullElse(paused, GroupPause.isPaused(before)));

@@ -41,7 +41,9 @@ import picocli.CommandLine.Parameters;
             PauseCommand.Resume.class,
             ResetCommand.class,
             SkipCommand.class,
-            ForgetCommand.class
+            ForgetCommand.class,
+            LaneCommand.Open.class,
+            LaneCommand.Close.class
         })
 public final class GroupCommand extends CommandGroup {
     @Command(name = "list", description = "Lists consumer groups with their members and lag.")
@@ -94,6 +96,7 @@ public final class GroupCommand extends CommandGroup {
                 out.line("Clients that receive the broadcast: " + group.broadcastInstances());
             }
             group.findings().forEach(finding -> out.line("Finding: " + finding));
+            LaneCommand.print(out, group.lanes());
             if (!group.members().isEmpty()) {
                 Table members = new Table("CLIENT-ID", "ADDRESS", "LANGUAGE", "HELD");
                 group.members()

@@ -25,6 +25,7 @@ public final class Model {
     /** The topics and groups that have a quota, as resources such as {@code Topic:orders}. */
     private final SortedSet<String> quotas = new TreeSet<>();
 
+    private final Lanes lanes = new Lanes();
     private User user;
     private LiteGroup liteGroup;
     private int messages;
@@ -111,6 +112,10 @@ public final class Model {
         if (user != null) {
             user.deleted(resource);
         }
+    }
+
+    public Lanes lanes() {
+        return lanes;
     }
 
     public DeferredMessages deferred() {

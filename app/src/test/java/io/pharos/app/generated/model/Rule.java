@@ -34,6 +34,7 @@ public enum Rule {
     KEYS("A key stays with its broker group while that is a member.", "cluster/nameserver.md"),
     LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
     PRIORITY("A pop is filled from the highest priority down.", "applications/priorities.md"),
+    LANES("Each message goes to exactly one of a base group and its lanes.", "applications/lanes.md"),
     FILTER("A filter selects exactly the messages that match it.", "applications/filters.md"),
     TRACE("A trace shows the stored messages, and where each is for a group.", "applications/tracing.md"),
     LITE(

@@ -35,7 +35,11 @@ public final class FinalSteps {
             World.TOPICS.forEach(topic -> steps.add(new ConsumeAll(group, topic)));
             steps.addAll(List.of(new DescribeGroup(group), new ListDeadLetters(group)));
         }
-        steps.addAll(List.of(new LiteSteps.ConsumeAllLite(), new ListOpenTransactions(), new RunDoctor()));
+        steps.addAll(List.of(
+                new LiteSteps.ConsumeAllLite(),
+                new LaneSteps.FinishLanes(),
+                new ListOpenTransactions(),
+                new RunDoctor()));
         return steps;
     }
 

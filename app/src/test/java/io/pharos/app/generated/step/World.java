@@ -62,6 +62,9 @@ public final class World implements AutoCloseable {
         clients.followRoutes();
         settle();
         RetentionSteps.followExpiry(this, step instanceof MachineSteps.Advance advance ? advance.minutes() : 0);
+        if (model.lanes().isInUse()) {
+            model.lanes().follow(model);
+        }
     }
 
     /** Returns what the steps have observed since the last call. */

@@ -1,11 +1,32 @@
 package io.pharos.broker.queue.internal;
 
 import io.pharos.store.TagFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What to read from a queue.
  *
  * @param maxMessages at least 1, or a constant of {@link io.pharos.store.MessageStore}
  * @param maxBytes of all messages; the first one is returned whatever its size
+ * @param group the consumer group that gets the messages, which leaves out those of other lanes; null to read all
+ * @param ordered whether the request asks for messages in order
  */
-public record QueueRead(String topic, int queueId, long offset, int maxMessages, int maxBytes, TagFilter filter) {}
+public record QueueRead(
+        String topic,
+        int queueId,
+        long offset,
+        int maxMessages,
+        int maxBytes,
+        TagFilter filter,
+        @Nullable String group,
+        boolean ordered) {
+    /** A read for no group. */
+    public QueueRead(String topic, int queueId, long offset, int maxMessages, int maxBytes, TagFilter filter) {
+        this(topic, queueId, offset, maxMessages, maxBytes, filter, null, false);
+    }
+
+    /** The same read, of a group's new messages. It does not advance if the group {@linkplain QueueSource#isWaiting must wait}. */
+    public QueueRead by(String consumerGroup, boolean inOrder) {
+        return new QueueRead(topic, queueId, offset, maxMessages, maxBytes, filter, consumerGroup, inOrder);
+    }
+}

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The one way in which consumers' requests read a queue. A second storage tier implements it too. Thread-safe. */
 public interface QueueSource {
+    /** For {@link #isWaiting}. */
+    long ANY_OFFSET = -1;
+
     /** Reads without blocking; null if the messages are not in memory. */
     @Nullable
     ReadResult readNow(QueueRead read) throws IOException;
@@ -50,5 +53,10 @@ public interface QueueSource {
     /** The time by which messages expire, which does not follow a sudden jump of the wall clock. */
     default long expiryMillis(long wallMillis) {
         return wallMillis;
+    }
+
+    /** Whether a group's last read has stopped at an offset before the queue's end. Its long polls are woken when that ends. */
+    default boolean isWaiting(String group, String topic, int queueId, long offset) {
+        return false;
     }
 }

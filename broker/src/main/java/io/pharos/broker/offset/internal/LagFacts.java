@@ -1,5 +1,6 @@
 package io.pharos.broker.offset.internal;
 
+import io.pharos.protocol.internal.group.GetGroupLag;
 import java.util.Set;
 
 /** What lag depends on besides offsets, queues and subscriptions. Thread-safe; never blocks. */
@@ -24,6 +25,18 @@ public interface LagFacts {
         default boolean hasConsumers(String group) {
             return false;
         }
+    }
+
+    /** How lanes divide the messages of a queue. May read from disk. */
+    interface Shares {
+        Shares NONE = (group, whole) -> whole;
+
+        /** Reduces a group's lag to the messages that it owns. */
+        GetGroupLag.Queue shareOf(String group, GetGroupLag.Queue whole);
+    }
+
+    default Shares shares() {
+        return Shares.NONE;
     }
 
     default Pops pops() {

@@ -39,7 +39,9 @@ record Peeks(PopContext context) {
                                     due == null ? next : due.offset(),
                                     due == null ? max - messages.size() : 1,
                                     PEEK_BYTES,
-                                    TagFilter.ALL));
+                                    TagFilter.ALL,
+                                    due == null ? queue.group() : null,
+                                    false));
                     reads.add(found);
                     bytes += found.bytes();
                     found.buffers().stream()

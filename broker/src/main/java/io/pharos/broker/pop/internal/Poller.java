@@ -3,6 +3,7 @@ package io.pharos.broker.pop.internal;
 import io.pharos.broker.queue.internal.LongPoll;
 import io.pharos.broker.queue.internal.LongPollQuota;
 import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.queue.internal.QueueSource;
 import io.pharos.broker.queue.internal.ReadPacer;
 import io.pharos.broker.queue.internal.ReadPermit;
 import io.pharos.protocol.broker.PopCodes;
@@ -477,7 +478,8 @@ final class Poller implements LongPoll {
             mustAlign = true;
             return 1;
         }
-        if (KeySelection.mayFindMessages(context, index)) {
+        if (index.queues.stream().noneMatch(queue -> isWaiting(queue.name))
+                && KeySelection.mayFindMessages(context, index)) {
             for (KeyQueue queue : index.queues) {
                 long oldest = queue.state.position().consumed();
                 if (oldest < context.source().maxOffset(queue.name.topic(), queue.name.queueId())) {
@@ -488,13 +490,17 @@ final class Poller implements LongPoll {
         return 0;
     }
 
+    private boolean isWaiting(GroupQueue queue) {
+        return context.source().isWaiting(queue.group(), queue.topic(), queue.queueId(), QueueSource.ANY_OFFSET);
+    }
+
     private long available(Poll poll, List<GroupQueue> all) throws IOException {
         long nowMillis = context.setup().clock().wallMillis();
         long available = 0;
         for (GroupQueue queue : named(poll, all)) {
             PopQueue.Offer offer = Peeks.preview(context, queue, nowMillis, poll);
             long max = context.source().maxOffset(queue.topic(), queue.queueId());
-            long unread = offer.next() < 0 ? 0 : Math.max(0, max - offer.next());
+            long unread = offer.next() < 0 || isWaiting(queue) ? 0 : Math.max(0, max - offer.next());
             if (available > 0
                     || offer.repeated()
                     || (!offer.due().isEmpty()

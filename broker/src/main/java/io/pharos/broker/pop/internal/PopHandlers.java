@@ -2,10 +2,10 @@ package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.frontend.internal.RenewLease;
-import io.pharos.broker.pull.PullObserver;
 import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.stats.Statistics;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** The requests of pop consumers. */
 public final class PopHandlers {
     private final PopService service;
-    private final PullObserver observer;
+    private final Statistics observer;
     private final AccessGuard guard;
     private final ExtensionPoint<LiteReceipts> lite;
     private final PopConsumers consumers;
@@ -50,7 +50,7 @@ public final class PopHandlers {
     /** {@code observer} is notified of delivered messages. */
     public PopHandlers(
             PopService service,
-            PullObserver observer,
+            Statistics observer,
             AccessGuard guard,
             ExtensionPoint<LiteReceipts> lite,
             PopConsumers consumers,
@@ -135,6 +135,9 @@ public final class PopHandlers {
             int bytes = 0;
             for (; to < all.size() && all.get(to).queue().equals(queue); to++) {
                 bytes += all.get(to).record().size();
+                if (all.get(to).retries() > 0) {
+                    observer.failures().add(queue.group(), 1);
+                }
             }
             service.delivered(queue, all.subList(from, to), popped.popTime(), holder);
             observer.given(queue.group(), queue.topic(), queue.queueId(), to - from, bytes);

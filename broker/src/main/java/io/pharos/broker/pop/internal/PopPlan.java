@@ -239,7 +239,7 @@ final class PopPlan {
         for (Lease lease : offer.due()) {
             // A repeated attempt gets messages that the quota has counted already.
             ReadResult found = bytes < MAX_BYTES
-                    ? read(key, lease.offset(), 1, TagFilter.ALL, offer.repeated() ? null : pacer)
+                    ? read(key, lease.offset(), 1, TagFilter.ALL, offer.repeated() ? null : pacer, false)
                     : null;
             if (found == null) {
                 break;
@@ -342,7 +342,8 @@ final class PopPlan {
         int maxBytes = (int) Math.min(expectedBytes, MAX_BYTES - bytes);
         try {
             return read(new QueueRead(
-                    key.topic(), key.queueId(), last.next(), MessageStore.NO_COUNT_LIMIT, maxBytes, filter));
+                            key.topic(), key.queueId(), last.next(), MessageStore.NO_COUNT_LIMIT, maxBytes, filter)
+                    .by(key.group(), poll.request().ordered()));
         } catch (IOException unreadable) {
             // The messages before it are delivered. The next pop starts here, and reports the failure.
             return null;
@@ -352,6 +353,13 @@ final class PopPlan {
     /** Null if this thread may not wait for the disk, or if the group must wait for its quota. */
     @Nullable
     ReadResult read(GroupQueue key, long offset, int max, TagFilter filter, @Nullable ReadPacer limits)
+            throws IOException {
+        return read(key, offset, max, filter, limits, true);
+    }
+
+    /** Lanes decide only on new messages. A leased one belongs to its group. */
+    private @Nullable ReadResult read(
+            GroupQueue key, long offset, int max, TagFilter filter, @Nullable ReadPacer limits, boolean isNew)
             throws IOException {
         ReadPermit permit =
                 ReadPermit.take(limits, context.source(), new QueueName(key.topic(), key.queueId()), offset, max);
@@ -368,7 +376,7 @@ final class PopPlan {
                 filter);
         ReadResult found = null;
         try {
-            found = read(read);
+            found = read(isNew ? read.by(key.group(), poll.request().ordered()) : read);
             return found;
         } finally {
             permit.settle(found);

@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,7 @@ public final class RetryMover implements PopListener, MasterService {
      * What the mover uses.
      *
      * @param popRetryTopics the existing pop retry topics of a group and a topic
+     * @param isClosedLane whether a group's retries move to its base group instead
      */
     public record Sources(
             MessageStore store,
@@ -100,6 +102,7 @@ public final class RetryMover implements PopListener, MasterService {
             Clients clients,
             PopService pops,
             BiFunction<String, String, List<String>> popRetryTopics,
+            Predicate<String> isClosedLane,
             Retrying retrying,
             Clock clock,
             LogLimiter logLimiter) {}
@@ -215,7 +218,7 @@ public final class RetryMover implements PopListener, MasterService {
             if (last != null) {
                 end(group, last);
             }
-            Move next = begin(group, demand);
+            Move next = sources.isClosedLane.test(group) ? null : begin(group, demand);
             if (next != null) {
                 moves.put(group, next);
             }

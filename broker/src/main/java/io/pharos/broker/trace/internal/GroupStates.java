@@ -6,6 +6,7 @@ import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.client.internal.ReadPositions;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.lane.internal.LaneTraces;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.pop.internal.PopStatus;
@@ -67,6 +68,16 @@ record GroupStates(Tracer.Sources sources) {
      * @param topic that the group subscribes to. The record may be in a retry topic
      */
     State of(String group, String topic, MessageRecord record) {
+        LaneTraces.Explanation lane =
+                record.topic().equals(topic) ? sources.lanes().explain(group, record) : null;
+        if (lane != null && !lane.isOwn()) {
+            return new State(Kind.FILTERED_OUT, lane.reason());
+        }
+        State own = ofOwner(group, topic, record);
+        return lane == null ? own : new State(own.kind, own.detail + "; " + lane.reason());
+    }
+
+    private State ofOwner(String group, String topic, MessageRecord record) {
         State state = byPosition(group, topic, record);
         return state.kind == Kind.PENDING && sources.paused().contains(group)
                 ? new State(Kind.PENDING, state.detail + "; the group is paused")

@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.lane.internal.LaneTraces;
 import io.pharos.broker.lite.internal.LiteProgress;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.GroupLag;
@@ -52,6 +53,7 @@ public final class Tracer {
             LiteProgress lite,
             GroupLag lag,
             DroppedLetters dropped,
+            LaneTraces lanes,
             SqlFilters filters,
             Clock clock) {}
 

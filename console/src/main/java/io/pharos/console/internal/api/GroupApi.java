@@ -7,6 +7,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.group.GroupPauses;
+import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -49,6 +50,8 @@ final class GroupApi {
         routes.change(HandlerType.POST, "/api/groups", this::create);
         routes.change(HandlerType.PATCH, "/api/groups/{group}", this::update);
         routes.change(HandlerType.DELETE, "/api/groups/{group}", this::delete);
+        routes.change(HandlerType.POST, "/api/groups/{group}/open", input -> setClosed(input, false));
+        routes.change(HandlerType.POST, "/api/groups/{group}/close", input -> setClosed(input, true));
     }
 
     private List<Outcome> create(Input input) {
@@ -89,6 +92,10 @@ final class GroupApi {
         String cluster = input.allow("cluster").text("cluster");
         String group = input.path("group");
         return NameCleanup.ofGroup(writer, cluster, group).after(new GroupAdmin(writer).delete(cluster, group));
+    }
+
+    private List<Outcome> setClosed(Input input, boolean closed) {
+        return new LaneAdmin(writer).setClosed(scope(input.allow("cluster")), input.path("group"), closed);
     }
 
     private Object list(Input input) {

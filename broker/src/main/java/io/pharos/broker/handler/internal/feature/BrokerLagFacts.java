@@ -10,7 +10,12 @@ import io.pharos.protocol.broker.LiteGroup;
 import java.util.Set;
 
 /** The facts about lag that a broker's other features know. */
-record BrokerLagFacts(Clients clients, Groups groups, ResentLetters letters, ExtensionPoint<LagFacts.Pops> popFeature)
+record BrokerLagFacts(
+        Clients clients,
+        Groups groups,
+        ResentLetters letters,
+        ExtensionPoint<LagFacts.Pops> popFeature,
+        ExtensionPoint<LagFacts.Shares> laneFeature)
         implements LagFacts {
     @Override
     public Pops pops() {
@@ -31,5 +36,10 @@ record BrokerLagFacts(Clients clients, Groups groups, ResentLetters letters, Ext
     @Override
     public long droppedFrom(String group, String topic, int queueId, long offset) {
         return letters.notOwedFrom(group, topic, queueId, offset);
+    }
+
+    @Override
+    public Shares shares() {
+        return laneFeature.orElse(Shares.NONE);
     }
 }

@@ -181,7 +181,8 @@ record MessageSkips(
     /** The first message from an offset to before another that a consumer with a filter receives. Each read needs a new filter. */
     private Optional<MessageRecord> read(GroupQueue queue, long from, long to, Supplier<TagFilter> filter) {
         for (long offset = from; offset < to; ) {
-            QueueRead read = new QueueRead(queue.topic(), queue.queueId(), offset, 1, 1, filter.get());
+            QueueRead read =
+                    new QueueRead(queue.topic(), queue.queueId(), offset, 1, 1, filter.get()).by(queue.group(), false);
             ReadResult found = join(queues.read(read, Runnable::run));
             try {
                 long start = offset;

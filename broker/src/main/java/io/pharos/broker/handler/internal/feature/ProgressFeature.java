@@ -67,6 +67,7 @@ public final class ProgressFeature implements Feature {
     private final OffsetsFeature offsetsFeature;
     private final Clock clock;
     private final ExtensionPoint<LagFacts.Pops> pops = new ExtensionPoint<>(LagFacts.Pops.class);
+    private final ExtensionPoint<LagFacts.Shares> shares = new ExtensionPoint<>(LagFacts.Shares.class);
     private final Reports reports;
     private final Scheduler timer;
     private final Executor background;
@@ -102,7 +103,7 @@ public final class ProgressFeature implements Feature {
                 statistics,
                 config.identity(),
                 clock,
-                new BrokerLagFacts(clients.registry(), groups, letters, pops));
+                new BrokerLagFacts(clients.registry(), groups, letters, pops, shares));
     }
 
     @Override
@@ -156,6 +157,7 @@ public final class ProgressFeature implements Feature {
 
     private void showLag(Contributions broker) {
         broker.extensionPoint(pops);
+        broker.extensionPoint(shares);
         broker.metrics(metrics -> offsetsFeature.showLag(metrics, lag(), clock));
         broker.requests(query(GetGroupLag.SPEC).onGroupAndNamedTopic(GetGroupLag::group, GetGroupLag::topic))
                 .on(
@@ -177,6 +179,11 @@ public final class ProgressFeature implements Feature {
 
     public GroupLag lag() {
         return reports.lag();
+    }
+
+    /** Makes running consumers follow a reset. */
+    public Resetter.Listener resets() {
+        return notices;
     }
 
     ResetNotices notices() {

@@ -12,6 +12,7 @@ import { DeadLetters } from "./dead-letters.js";
 import { EditGroup } from "./group-dialogs.js";
 import { blockedKeys } from "./group-keys.js";
 import { groupStatus, memberCount } from "./groups.js";
+import { laneTable } from "./lanes.js";
 import { forgetAction, skipAction } from "./repairs.js";
 import { ResetOffsets } from "./reset.js";
 
@@ -186,6 +187,7 @@ export function Group({ name, tab }) {
         return [
             findings.length > 0 && banner("warn", t("Needs attention"), ...findings.slice(0, 10)),
             summary(group, complete),
+            group.lanes.length > 0 && laneTable(group.lanes),
             tabs([
                 [base, t("Queues"), tab !== "members" && tab !== "dead-letters"],
                 [`${base}/members`, t("Members"), tab === "members"],

@@ -38,6 +38,7 @@ const checkNames = () => ({
     duplicate_broker: t("Duplicate broker name"),
     store_replaced: t("Store replaced"),
     paused_group: t("Paused"),
+    lane: t("Lanes"),
     left_topic: t("Abandoned topic"),
     not_checked: t("Not checked"),
 });

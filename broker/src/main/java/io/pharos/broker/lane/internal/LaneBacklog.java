@@ -1,0 +1,125 @@
+package io.pharos.broker.lane.internal;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pharos.base.internal.RemoteWaits;
+import io.pharos.broker.offset.internal.LagFacts;
+import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.stream.LongStream;
+
+/** Finds and counts the unfinished messages that a base group or a lane owns. Thread-safe; blocks on disk I/O. */
+public final class LaneBacklog implements LagFacts.Shares {
+    /** The records of a queue that one count examines. The rest of a longer backlog is extrapolated. */
+    private static final int MAX_COUNTED = 5_000;
+
+    /** The records of a queue that one search passes. The next search continues after them. */
+    private static final int MAX_SKIPPED = 100_000;
+
+    private static final int MAX_GAPS = 10_000;
+
+    private final LaneContext context;
+    private final Cache<GroupQueue, Gap> gaps =
+            Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_GAPS).build();
+
+    /** A range in which a group owns nothing. Consumers commit over such a range late, or never. */
+    private record Gap(Ownership owners, long from, long to) {}
+
+    public LaneBacklog(LaneContext context) {
+        this.context = context;
+    }
+
+    /** An offset, at most {@code to}, before which a group has finished all that it owns. Repeated calls reach the highest one. */
+    long finishedTo(Ownership owners, GroupQueue queue, long to) throws IOException {
+        long offset = context.offsetOf(queue);
+        Gap gap = gaps.getIfPresent(queue);
+        long from = gap != null && gap.from <= offset && gap.owners.equals(owners) ? Math.max(offset, gap.to) : offset;
+        if (from >= to) {
+            return to;
+        }
+        long limit = Math.min(to, from + MAX_SKIPPED);
+        long owned = RecordScan.run(context.store(), queue, from, limit, record -> !owns(owners, queue, record));
+        gaps.put(queue, new Gap(owners, offset, owned));
+        return RecordScan.run(context.store(), queue, owned, limit, record -> !isOwed(owners, queue, record));
+    }
+
+    /** The log offset before which a group has finished all that it owns in a queue. */
+    long finishedInLog(Ownership owners, GroupQueue queue) throws IOException {
+        long[] logOffset = {context.store().readableTo()};
+        long end = context.endOf(queue);
+        RecordScan.run(context.store(), queue, finishedTo(owners, queue, end), end, record -> {
+            logOffset[0] = record.physicalOffset();
+            return false;
+        });
+        return logOffset[0];
+    }
+
+    /** Whether a group has received a message that it has not finished. */
+    boolean holdsMessages(Ownership owners, GroupQueue queue) throws IOException {
+        long pulled = Math.min(context.pulledOf(queue), context.endOf(queue));
+        return finishedTo(owners, queue, pulled) < pulled;
+    }
+
+    private static boolean owns(Ownership owners, GroupQueue queue, MessageRecord record) {
+        return queue.group().equals(owners.ownerOf(LaneMessage.of(record)));
+    }
+
+    boolean isOwed(Ownership owners, GroupQueue queue, MessageRecord record) {
+        return !context.isAcknowledged(queue, record.queueOffset()) && owns(owners, queue, record);
+    }
+
+    @Override
+    public GetGroupLag.Queue shareOf(String group, GetGroupLag.Queue whole) {
+        if (whole.unconsumed() == 0 || whole.topic().startsWith(Names.RETRY)) {
+            return whole;
+        }
+        Ownership owners = context.ownersFor(group, whole.topic());
+        boolean isBase = owners.base().equals(group);
+        if (isBase ? !owners.isDivided() : owners.unsettled(group) == null) {
+            return isBase ? whole : with(whole, whole.offset(), 0, 0);
+        }
+        try {
+            return count(owners, new GroupQueue(group, whole.topic(), whole.queueId()), whole);
+        } catch (IOException unreadable) {
+            if (RemoteWaits.isPending(unreadable)) {
+                return whole;
+            }
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    private GetGroupLag.Queue count(Ownership owners, GroupQueue queue, GetGroupLag.Queue whole) throws IOException {
+        long first = finishedTo(owners, queue, whole.max());
+        long limit = Math.min(whole.max(), first + MAX_COUNTED);
+        BitSet owned = new BitSet();
+        RecordScan.run(context.store(), queue, first, limit, record -> {
+            owned.set((int) (record.queueOffset() - first), owns(owners, queue, record));
+            return true;
+        });
+        double share = Math.max(1, owned.cardinality()) / (double) MAX_COUNTED;
+        long[] open = LongStream.range(first, limit)
+                .filter(offset -> !context.isAcknowledged(queue, offset))
+                .toArray();
+        long[] owed = LongStream.of(open)
+                .filter(offset -> owned.get((int) (offset - first)))
+                .toArray();
+        long uncounted = Math.max(0, Math.min(whole.max() - limit, whole.unconsumed() - open.length));
+        long pulled = context.pulledOf(queue);
+        // The age of the lag is that of the message at the reported offset.
+        return with(
+                whole,
+                whole.offset() < 0 || first == whole.first() ? whole.offset() : first,
+                owed.length + (long) Math.ceil(uncounted * share),
+                LongStream.of(owed).filter(offset -> offset < pulled).count());
+    }
+
+    private static GetGroupLag.Queue with(GetGroupLag.Queue whole, long offset, long unconsumed, long inFlight) {
+        return new GetGroupLag.Queue(
+                whole.topic(), whole.queueId(), whole.state(), whole.min(), whole.max(), offset, unconsumed, inFlight);
+    }
+}

@@ -1,0 +1,262 @@
+package io.pharos.broker.lane.internal;
+
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.queue.internal.QueueRead;
+import io.pharos.broker.queue.internal.QueueSource;
+import io.pharos.broker.queue.internal.ReadResult;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
+import io.pharos.store.ArrivalListener;
+import io.pharos.store.Found;
+import io.pharos.store.TagFilter;
+import io.pharos.store.internal.queue.RecordFilter;
+import java.io.IOException;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The queues as a base group or a lane reads them. The reads of other groups pass unchanged. Thread-safe. */
+public final class LaneQueues implements QueueSource {
+    private final QueueSource stored;
+    private final StorageFeature storage;
+    private final Groups groups;
+    private final Predicate<String> locksQueues;
+    private final LaneTable table = new LaneTable();
+    private final LaneGates gates = new LaneGates();
+
+    /** The end of the queue of each read that waits. */
+    private final Map<Wait, Long> waits = new ConcurrentHashMap<>();
+
+    private volatile Consumer<QueueRead> onRead = read -> {};
+
+    private record Wait(String group, String topic, int queueId, long offset) {}
+
+    /** {@code locksQueues} tells whether a group has orderly consumers. */
+    public LaneQueues(QueueSource stored, StorageFeature storage, Groups groups, Predicate<String> locksQueues) {
+        this.stored = stored;
+        this.storage = storage;
+        this.groups = groups;
+        this.locksQueues = locksQueues;
+    }
+
+    public LaneTable table() {
+        return table;
+    }
+
+    LaneGates gates() {
+        return gates;
+    }
+
+    /** Sets the listener for the reads of lanes, and of base groups that share a topic with one. */
+    void onRead(Consumer<QueueRead> listener) {
+        onRead = listener;
+    }
+
+    /** The base group of a lane, or else the group itself. */
+    String baseOf(String group) {
+        GroupConfig config = groups.find(group);
+        return config == null ? group : config.attributes().getOrDefault(LaneSettings.OF, group);
+    }
+
+    /** Whether a group is a lane that is open in no topic. */
+    public boolean isClosedLane(String group) {
+        return !baseOf(group).equals(group) && table.unsettled(group).stream().noneMatch(topic -> topic.isOpen(group));
+    }
+
+    /** Null if the reader gets every message. */
+    private @Nullable Selection select(QueueRead read) {
+        String group = read.group();
+        if (group == null) {
+            return null;
+        }
+        String base = baseOf(group);
+        if (base.equals(group)
+                && gates.undecidedFrom(base, read.topic()) == Long.MAX_VALUE
+                && (table.isEmpty() || !table.of(base, read.topic()).isDivided())) {
+            return null;
+        }
+        onRead.accept(read);
+        return new Selection(read, group, base);
+    }
+
+    @Override
+    public @Nullable ReadResult readNow(QueueRead read) throws IOException {
+        Selection selection = select(read);
+        if (selection != null) {
+            ReadResult result = stored.readNow(selection.filtered());
+            return result == null ? null : selection.finish(result);
+        }
+        ReadResult result = stored.readNow(read);
+        return result != null && discardIfDivided(read, result) ? readNow(read) : result;
+    }
+
+    @Override
+    public CompletableFuture<ReadResult> read(QueueRead read, Executor blocking) {
+        Selection selection = select(read);
+        return selection != null
+                ? stored.read(selection.filtered(), blocking).thenApply(selection::finish)
+                : stored.read(read, blocking)
+                        .thenCompose(result -> discardIfDivided(read, result)
+                                ? read(read, blocking)
+                                : CompletableFuture.completedFuture(result));
+    }
+
+    /** A group's first lane may have opened during a read. */
+    private boolean discardIfDivided(QueueRead read, ReadResult result) {
+        boolean isDivided = (gates.hasChanges() || !table.isEmpty()) && select(read) != null;
+        if (isDivided) {
+            result.release();
+        }
+        return isDivided;
+    }
+
+    @Override
+    public boolean isWaiting(String group, String topic, int queueId, long offset) {
+        return !waits.isEmpty() && waits.containsKey(new Wait(group, topic, queueId, offset));
+    }
+
+    /** Lets the reads that wait try again. */
+    public void wakeWaiting(ArrivalListener polls) {
+        Map.copyOf(waits).forEach((wait, end) -> {
+            waits.remove(wait);
+            polls.arrived(wait.topic, wait.queueId, end);
+        });
+    }
+
+    /** The filter of one read. It ends the read at the first message that the group may neither get nor skip yet. */
+    private final class Selection implements TagFilter, RecordFilter {
+        private final QueueRead read;
+        private final String group;
+        private final String base;
+        private final boolean isRetryTopic;
+        private Ownership owners;
+        private long[] changes = {};
+        private boolean isStopped;
+        private boolean isClosed;
+        private long waitsAt = -1;
+
+        Selection(QueueRead read, String group, String base) {
+            this.read = read;
+            this.group = group;
+            this.base = base;
+            isRetryTopic = read.topic().startsWith(Names.RETRY);
+            owners = table.of(base, read.topic());
+            refresh();
+        }
+
+        private void refresh() {
+            boolean isOrdered = read.ordered()
+                    || owners.active().anyMatch(period -> period.lastRule().ordered())
+                    || locksQueues.test(group);
+            changes = isOrdered ? owners.changes() : new long[0];
+            isClosed = !base.equals(group) && !owners.isOpen(group);
+            isStopped = isRetryTopic
+                    ? isClosedLane(group)
+                    : base.equals(group)
+                            && (gates.isPaused(new GroupQueue(group, read.topic(), read.queueId()))
+                                    || owners.isRewinding(read.queueId()));
+        }
+
+        QueueRead filtered() {
+            return new QueueRead(
+                    read.topic(), read.queueId(), read.offset(), read.maxMessages(), read.maxBytes(), this);
+        }
+
+        @Override
+        public boolean matches(long tagsCode) {
+            return read.filter().matches(tagsCode);
+        }
+
+        @Override
+        public boolean accepts(MessageRecord record) {
+            if (waitsAt >= 0) {
+                return false;
+            }
+            long undecidedFrom = storage.role().isMaster()
+                    ? gates.undecidedFrom(base, read.topic())
+                    : storage.state().appliedOffset();
+            Ownership current = table.of(base, read.topic());
+            if (!current.equals(owners)) {
+                owners = current;
+                refresh();
+            }
+            if (isStopped || record.physicalOffset() >= undecidedFrom) {
+                return waitAt(record);
+            }
+            if (isRetryTopic) {
+                return isSubscribed(record);
+            }
+            LaneMessage message = LaneMessage.of(record);
+            if (!isSubscribed(record) || !group.equals(owners.ownerOf(message))) {
+                return false;
+            }
+            return (!isClosed && gates.isInOrder(owners, changes, group, message)) || waitAt(record);
+        }
+
+        private boolean isSubscribed(MessageRecord record) {
+            return !(read.filter() instanceof RecordFilter byRecord) || byRecord.accepts(record);
+        }
+
+        private boolean waitAt(MessageRecord record) {
+            waitsAt = record.queueOffset();
+            return false;
+        }
+
+        @Override
+        public boolean isOutOfTime() {
+            return waitsAt >= 0 || (read.filter() instanceof RecordFilter byRecord && byRecord.isOutOfTime());
+        }
+
+        /** To a reader that cannot advance, the queue seems to end there. */
+        ReadResult finish(ReadResult result) {
+            if (waitsAt < 0) {
+                return result;
+            }
+            waits.put(new Wait(group, read.topic(), read.queueId(), waitsAt), result.max());
+            waits.put(new Wait(group, read.topic(), read.queueId(), ANY_OFFSET), result.max());
+            return new ReadResult(
+                    waitsAt == read.offset() ? Found.Status.OFFSET_OVERFLOW_ONE : result.status(),
+                    waitsAt,
+                    result.min(),
+                    result.max(),
+                    result.buffers(),
+                    result.messages(),
+                    result.bytes(),
+                    result.onRelease());
+        }
+    }
+
+    @Override
+    public long minOffset(String topic, int queueId) throws IOException {
+        return stored.minOffset(topic, queueId);
+    }
+
+    @Override
+    public long maxOffset(String topic, int queueId) throws IOException {
+        return stored.maxOffset(topic, queueId);
+    }
+
+    @Override
+    public boolean isUnopened(String topic, int queueId) {
+        return stored.isUnopened(topic, queueId);
+    }
+
+    @Override
+    public OptionalLong tagsCode(String topic, int queueId, long offset) {
+        return stored.tagsCode(topic, queueId, offset);
+    }
+
+    @Override
+    public long expiryMillis(long wallMillis) {
+        return stored.expiryMillis(wallMillis);
+    }
+}

@@ -1,0 +1,164 @@
+package io.pharos.broker.lane.internal;
+
+import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.offset.internal.GroupLag;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.GetLanes;
+import io.pharos.protocol.internal.group.GetLanes.Problem;
+import io.pharos.protocol.internal.group.GetLanes.State;
+import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.route.Names;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Shows a base group and its lanes side by side. Thread-safe; may read from disk. */
+public record LaneReports(
+        LaneContext context,
+        LaneDirectory directory,
+        LaneConsumers consumers,
+        LaneController controller,
+        GroupLag lag,
+        Statistics statistics) {
+    /** See {@link GetLanes}. */
+    public List<GetLanes.Row> rows(String group) {
+        String base = context.queues().baseOf(group);
+        List<GetLanes.Row> rows = new ArrayList<>();
+        directory
+                .of(base)
+                .forEach((lane, settings) ->
+                        rows.add(row(lane, settings.rule(), stateOf(lane, settings), problems(lane, settings))));
+        if (!rows.isEmpty()) {
+            rows.add(0, row(base, "", State.BASE, List.of()));
+        }
+        return rows;
+    }
+
+    /** Registers the gauge of each lane's state. */
+    public void register(BrokerMetrics metrics) {
+        metrics.gauges(
+                "pharos_lane_open",
+                "1 while a lane takes messages from its base group, otherwise 0.",
+                List.of("consumer_group", "base_group"),
+                gauge -> directory
+                        .all()
+                        .forEach((lane, settings) ->
+                                gauge.call(openTopics(lane).isEmpty() ? 0 : 1, lane, settings.base())));
+    }
+
+    private List<String> openTopics(String lane) {
+        return context.table().unsettled(lane).stream()
+                .filter(owners -> owners.isOpen(lane))
+                .map(Ownership::topic)
+                .sorted()
+                .toList();
+    }
+
+    private State stateOf(String lane, LaneSettings settings) {
+        List<Ownership> unsettled = context.table().unsettled(lane);
+        if (!unsettled.isEmpty()) {
+            return !settings.closed() && unsettled.stream().allMatch(owners -> owners.isOpen(lane))
+                    ? State.OPEN
+                    : State.CLOSING;
+        }
+        // Only retries that are due can be left.
+        if (context.groups().contains(settings.base()) && lagOf(lane) > 0) {
+            return State.CLOSING;
+        }
+        return settings.closed() ? State.CLOSED : State.IDLE;
+    }
+
+    private long lagOf(String group) {
+        return lag.topicsOf(group).stream()
+                .flatMap(topic -> lag.of(group, topic).stream())
+                .filter(queue -> queue.state() == GetGroupLag.State.OWED)
+                .mapToLong(GetGroupLag.Queue::unconsumed)
+                .sum();
+    }
+
+    private GetLanes.Row row(String group, String rule, State state, List<Problem> problems) {
+        Set<String> topics = lag.topicsOf(group);
+        long deadLetters = total(group, statistics::eachDeadByTopic);
+        long failures = statistics.failures().of(group);
+        return new GetLanes.Row(
+                group,
+                rule,
+                state,
+                openTopics(group),
+                lagOf(group),
+                topics.stream()
+                        .mapToDouble(topic -> statistics.getTps(group, topic))
+                        .sum(),
+                total(group, statistics::eachGroup),
+                failures,
+                deadLetters,
+                problems);
+    }
+
+    private static long total(String group, Consumer<Statistics.Totals> source) {
+        LongAdder sum = new LongAdder();
+        source.accept((topic, counted, messages, bytes) -> sum.add(group.equals(counted) ? messages : 0));
+        return sum.sum();
+    }
+
+    private List<Problem> problems(String lane, LaneSettings settings) {
+        Problem obstacle = controller.obstacle(lane, settings);
+        if (obstacle != null) {
+            return List.of(new Problem("cannot open: " + obstacle.problem(), obstacle.remedy()));
+        }
+        List<Problem> problems = new ArrayList<>();
+        String base = settings.base();
+        Map<String, String> own = subscriptions(lane);
+        Map<String, String> ofBase = subscriptions(base);
+        if (!own.isEmpty() && !ofBase.isEmpty() && !own.equals(ofBase)) {
+            problems.add(new Problem(
+                    "subscribes to " + Quoted.bounded(own.toString()) + ", but its base group " + base + " to "
+                            + Quoted.bounded(ofBase.toString()),
+                    "give both the same subscriptions; no group gets a message that its owner's filter rejects"));
+        }
+        List<String> open = openTopics(lane);
+        if (!settings.match().isEmpty() && open.stream().anyMatch(topic -> consumers.isOrdered(base, topic))) {
+            problems.add(new Problem(
+                    "selects by a property, but its base group " + base + " consumes in order",
+                    "mark all messages of a key or none, or use " + LaneSettings.PERCENT));
+        }
+        if (open.stream().anyMatch(topic -> consumers.readsRetries(lane, topic))
+                && consumers.members(base).stream()
+                        .anyMatch(member ->
+                                "CONSUME_ACTIVELY".equals(member.membership().consumeType())
+                                        && !member.subscriptions().containsKey(Names.RETRY + base))) {
+            problems.add(new Problem(
+                    "can leave retries, which the polling consumers of its base group " + base + " do not read",
+                    "use the same kind of consumer in both groups"));
+        }
+        return problems;
+    }
+
+    private Map<String, String> subscriptions(String group) {
+        Map<String, String> filters = new TreeMap<>();
+        context.pops().consumers().list().stream()
+                .filter(consumer -> consumer.group().equals(group))
+                .forEach(consumer -> filters.put(consumer.topic(), consumer.expression()));
+        consumers
+                .members(group)
+                .forEach(member -> member.subscriptions()
+                        .forEach((topic, subscription) -> filters.put(topic, subscription.expression())));
+        filters.keySet().removeIf(topic -> topic.startsWith(Names.RETRY));
+        // The order of tags and the spaces between them do not matter.
+        filters.replaceAll((topic, filter) -> filter.isBlank()
+                ? "*"
+                : Stream.of(filter.split("\\|\\|", -1))
+                        .map(String::strip)
+                        .sorted()
+                        .collect(Collectors.joining("||")));
+        return filters;
+    }
+}

@@ -1,0 +1,95 @@
+package io.pharos.broker.lane.internal;
+
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateGroups;
+import io.pharos.protocol.broker.DeleteGroup;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.DeleteGroups;
+import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.RequestTable;
+import io.pharos.store.StoreRefused;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Takes part in the requests that change, delete or reset groups. They run on threads that may block. */
+public record LaneRequests(LaneContext context, LaneController controller) {
+    /** The handlers must be in the table. */
+    public void intercept(RequestTable.Builder table) {
+        table.intercept(
+                        CreateGroup.SPEC.code(),
+                        (request, exchange, handler) ->
+                                put(List.of(((CreateGroup) request).group()), exchange, handler))
+                .intercept(
+                        CreateGroups.SPEC.code(),
+                        (request, exchange, handler) -> put(((CreateGroups) request).groups(), exchange, handler))
+                .intercept(
+                        DeleteGroup.SPEC.code(),
+                        (request, exchange, handler) -> delete(List.of(((DeleteGroup) request).groupName()), handler))
+                .intercept(
+                        DeleteGroups.SPEC.code(),
+                        (request, exchange, handler) -> delete(((DeleteGroups) request).groups(), handler))
+                .intercept(
+                        InvokeBrokerToResetOffset.SPEC.code(),
+                        (request, exchange, handler) -> reset((InvokeBrokerToResetOffset) request, handler));
+    }
+
+    /** A lane takes messages from its base group, so a change of it needs the right to change that group. */
+    private CompletionStage<Reply> put(
+            List<GroupConfig> groups, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        boolean concernsLanes = false;
+        for (GroupConfig group : groups) {
+            for (String base : Arrays.asList(
+                    context.queues().baseOf(group.name()),
+                    group.attributes().get(LaneSettings.OF),
+                    group.attributes().get("+" + LaneSettings.OF))) {
+                if (base != null && !base.equals(group.name())) {
+                    context.broker().guard().require(exchange, Action.UPDATE, Resource.group(base));
+                    concernsLanes = true;
+                }
+            }
+        }
+        CompletionStage<Reply> reply = handler.get();
+        if (concernsLanes) {
+            // The change applies to every message that is sent after the response.
+            controller.step();
+        }
+        return reply;
+    }
+
+    private CompletionStage<Reply> delete(List<String> groups, Supplier<CompletionStage<Reply>> handler) {
+        List<String> lanes = groups.stream()
+                .filter(group -> !context.queues().baseOf(group).equals(group))
+                .distinct()
+                .toList();
+        try {
+            return lanes.isEmpty() ? handler.get() : controller.delete(lanes, handler);
+        } catch (IOException | StoreRefused failure) {
+            throw unfinished("lane not deleted", failure);
+        }
+    }
+
+    private CompletionStage<Reply> reset(InvokeBrokerToResetOffset request, Supplier<CompletionStage<Reply>> handler) {
+        try {
+            return context.table().of(request.group(), request.topic()).isDivided()
+                    ? controller.reset(request.group(), request.topic(), handler)
+                    : handler.get();
+        } catch (IOException | StoreRefused failure) {
+            throw unfinished("reset not finished", failure);
+        }
+    }
+
+    private static RequestFailed unfinished(String what, Exception failure) {
+        return new RequestFailed(
+                ResponseCode.SERVICE_NOT_AVAILABLE, what + ": " + failure.getMessage() + "; send the request again");
+    }
+}
