@@ -58,7 +58,8 @@ async function receive(consumer, handle, stop) {
 /** @type {Record<string, (...words: string[]) => Promise<unknown>>} */
 const commands = {
   async start(program, member, way) {
-    const options = { ...connection, consumerGroup: program, subscriptions: new Map([[program, "*"]]) };
+    const consumerGroup = member === "3" ? `${program}-lane` : program;
+        const options = { ...connection, consumerGroup, subscriptions: new Map([[program, "*"]]) };
     const handle = handler(program, member);
     if (way === "GRPC_SIMPLE") {
       const consumer = new SimpleConsumer({ ...options, awaitDuration: 20_000 });

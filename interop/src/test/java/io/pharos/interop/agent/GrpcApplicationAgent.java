@@ -89,7 +89,7 @@ public final class GrpcApplicationAgent {
     private Closeable push(String program, MessageHandler handler) throws ClientException {
         return provider.newPushConsumerBuilder()
                 .setClientConfiguration(connection)
-                .setConsumerGroup(program)
+                .setConsumerGroup(handler.group())
                 .setSubscriptionExpressions(Map.of(program, FilterExpression.SUB_ALL))
                 .setConsumptionThreadCount(4)
                 .setMessageListener(
@@ -100,7 +100,7 @@ public final class GrpcApplicationAgent {
     private Closeable simple(String program, MessageHandler handler) throws ClientException {
         SimpleConsumer consumer = provider.newSimpleConsumerBuilder()
                 .setClientConfiguration(connection)
-                .setConsumerGroup(program)
+                .setConsumerGroup(handler.group())
                 .setSubscriptionExpressions(Map.of(program, FilterExpression.SUB_ALL))
                 .setAwaitDuration(AWAIT)
                 .build();

@@ -21,7 +21,7 @@ final class LitePullApplication implements RemotingApplicationAgent.Running {
     LitePullApplication(Setup setup, boolean assigns) throws MQClientException {
         this.setup = setup;
         this.assigns = assigns;
-        consumer = new DefaultLitePullConsumer(setup.program(), setup.hook());
+        consumer = new DefaultLitePullConsumer(setup.handler().group(), setup.hook());
         setup.configure(consumer);
         consumer.setPullTimeDelayMillsWhenException(500);
         consumer.setAutoCommitIntervalMillis(1_000);

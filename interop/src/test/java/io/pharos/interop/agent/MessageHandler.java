@@ -27,4 +27,9 @@ final class MessageHandler {
         ledger.add("delivered", program, member, System.nanoTime(), words[0], success);
         return success;
     }
+
+    /** Member 3 is the canary, which differs only in its group. */
+    String group() {
+        return member.equals("3") ? program + "-lane" : program;
+    }
 }

@@ -37,7 +37,8 @@ public final class OperatorAgent {
     private List<String> run(List<String> words) throws Exception {
         String name = words.get(1);
         switch (words.get(0)) {
-            case "createGroup" -> createGroup(name, words.get(2));
+            case "createGroup" -> createGroup(name, name, words.get(2));
+            case "createLane" -> createGroup(name + "-lane", name, words.get(2));
             case "updateTopic" -> updateTopic(name, Integer.parseInt(words.get(2)));
             case "deleteTopic" -> {
                 admin.deleteTopicInBroker(masters(), name);
@@ -72,7 +73,7 @@ public final class OperatorAgent {
         return masters;
     }
 
-    private void createGroup(String name, String way) throws Exception {
+    private void createGroup(String name, String topic, String way) throws Exception {
         SubscriptionGroupConfig group = new SubscriptionGroupConfig();
         group.setGroupName(name);
         group.setConsumeMessageOrderly(way.equals("GRPC_FIFO"));
@@ -85,7 +86,7 @@ public final class OperatorAgent {
             admin.createAndUpdateSubscriptionGroupConfig(master, group);
             if (way.equals("POP")) {
                 admin.setMessageRequestMode(
-                        master, name, name, MessageRequestMode.POP, 0, Agent.REQUEST_TIMEOUT_MILLIS);
+                        master, topic, name, MessageRequestMode.POP, 0, Agent.REQUEST_TIMEOUT_MILLIS);
             }
         }
     }

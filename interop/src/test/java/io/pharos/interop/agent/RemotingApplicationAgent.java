@@ -165,7 +165,7 @@ public final class RemotingApplicationAgent {
 
     private static Running push(Setup setup, String way) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(setup.hook());
-        consumer.setConsumerGroup(setup.program());
+        consumer.setConsumerGroup(setup.handler().group());
         setup.configure(consumer);
         consumer.setConsumeFromWhere(setup.from());
         consumer.setConsumeThreadMin(2);

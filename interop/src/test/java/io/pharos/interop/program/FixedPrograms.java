@@ -225,4 +225,32 @@ final class FixedPrograms {
                         new SendToOneQueue(way.retries() ? FAILS_ONCE : GOOD)))
                 .toList();
     }
+
+    /** Each way to consume in a lane that opens, grows, closes, opens again and loses its canary. */
+    static Batch withLanes() {
+        List<Program> programs = new ArrayList<>();
+        for (Library library : List.of(JAVA_4_9_7, JAVA_5_5_0, GRPC_JAVA)) {
+            for (Way way : Way.values()) {
+                if (library.supports(way) && !way.keepsOwnOffsets()) {
+                    programs.add(Program.of(
+                            library,
+                            way,
+                            LAST,
+                            new Start(0),
+                            new Send(2),
+                            Step.Lane.START_CANARY,
+                            new Send(3),
+                            Step.Lane.GROW_CANARY,
+                            Step.Lane.CLOSE_LANE,
+                            new Send(2),
+                            SETTLE,
+                            Step.Lane.START_CANARY,
+                            new SendToOneQueue(way.retries() ? Step.Outcome.FAILS_ONCE : GOOD),
+                            Fault.KILL_CONSUMERS,
+                            new Send(3)));
+                }
+            }
+        }
+        return new Batch(Topology.TWO_GROUPS, programs);
+    }
 }

@@ -35,4 +35,10 @@ class FixedProgramsTest {
                 .filteredOn(result -> result.violation().isPresent())
                 .isEmpty();
     }
+
+    @Test
+    @Tag(Tags.SOAK)
+    void lanesSkipAndRepeatNothing() {
+        noPromiseIsBroken(FixedPrograms.withLanes());
+    }
 }

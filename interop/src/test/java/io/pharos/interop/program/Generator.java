@@ -12,6 +12,7 @@ import io.pharos.interop.program.Step.Stop;
 import io.pharos.interop.program.Step.Target;
 import io.pharos.interop.program.Step.Tool;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 final class Generator {
     private static final int MAX_FAULTS = 3;
     private static final int MEMBERS = 3;
+    private static final int LANE_PERCENT = Integer.getInteger("lanes", 30);
 
     private final SplittableRandom random;
     private final List<Library> libraries;
@@ -114,6 +116,20 @@ final class Generator {
                 List.of(Simple.EXPIRE),
                 List.of(Simple.RECREATE),
                 List.of(Simple.ADD_QUEUE)));
+        if (!way.keepsOwnOffsets() && random.nextInt(100) < LANE_PERCENT) {
+            // Seeks and skips concern one group, so a program has either them or a lane.
+            for (Step next :
+                    List.of(Step.Lane.GROW_CANARY, Step.Lane.STOP_CANARY, Step.Lane.CLOSE_LANE, Simple.SETTLE)) {
+                kinds.addAll(Collections.nCopies(
+                        3,
+                        List.of(
+                                Step.Lane.START_CANARY,
+                                new SendToOneQueue(way.retries() ? Outcome.FAILS_ONCE : Outcome.GOOD),
+                                next,
+                                new Send(2))));
+            }
+            return kinds;
+        }
         if (way.seeks()) {
             kinds.add(List.of(Simple.SEEK));
         }

@@ -47,7 +47,8 @@ final class Hosts {
     void prepare(List<Program> programs) {
         for (Program program : programs) {
             of(program.library(), 0);
-            if (program.steps().contains(new Step.Start(EXPOSED_MEMBER))) {
+            if (program.steps().contains(new Step.Start(EXPOSED_MEMBER))
+                    || program.steps().contains(Step.Lane.START_CANARY)) {
                 of(program.library(), EXPOSED_MEMBER);
             }
         }
@@ -58,7 +59,8 @@ final class Hosts {
     }
 
     ApplicationHost of(Library library, int member) {
-        return hosts.computeIfAbsent(new Key(library, member == EXPOSED_MEMBER), key -> start(library));
+        return hosts.computeIfAbsent(
+                new Key(library, member == EXPOSED_MEMBER || member == Canary.MEMBER), key -> start(library));
     }
 
     private ApplicationHost start(Library library) {

@@ -50,6 +50,8 @@ final class Model {
     private boolean mayRewindLate;
     private int withheldFrom = Integer.MAX_VALUE;
     private int repeats;
+    private int canaryFrom = Integer.MAX_VALUE;
+    private int canaryDeliveries;
 
     private static final class Claim {
         boolean isOwed;
@@ -156,6 +158,12 @@ final class Model {
         }
         if (number >= withheldFrom) {
             violations.add(new Violation(Rule.DELIVERED_WHILE_PAUSED, "member " + member + " got " + message));
+        }
+        if (member == Canary.MEMBER) {
+            canaryDeliveries++;
+            if (number < canaryFrom && message.isCertain()) {
+                violations.add(new Violation(Rule.BEFORE_START, "the canary got " + message));
+            }
         }
         if (!hasStarted(member)) {
             // The last receive of a stopped member has outlasted the topic's deletion, and starts the group anew.
@@ -266,6 +274,15 @@ final class Model {
 
     void resumed() {
         withheldFrom = Integer.MAX_VALUE;
+    }
+
+    /** A lane takes only later messages. */
+    void laneOpened() {
+        canaryFrom = Math.min(canaryFrom, messages.size());
+    }
+
+    int canaryDeliveries() {
+        return canaryDeliveries;
     }
 
     void seekedToOldest(int member) {

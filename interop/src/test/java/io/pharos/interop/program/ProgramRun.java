@@ -32,6 +32,7 @@ final class ProgramRun {
     private final History history;
     private final Traffic traffic;
     private final Observer observer;
+    private final Canary canary;
     private final SortedSet<Integer> running = new TreeSet<>();
 
     /** Whether the consumers may not have followed a move yet. A new message in each queue shows that they have. */
@@ -52,6 +53,7 @@ final class ProgramRun {
         way = program.way();
         traffic = new Traffic(name, program, cluster, hosts, history);
         observer = new Observer(name, way, cluster, hosts, history);
+        canary = new Canary(name, cluster, hosts, history);
     }
 
     /** Thread-safe. */
@@ -100,7 +102,15 @@ final class ProgramRun {
                 start(start.member());
             } else if (step instanceof Step.Stop stop) {
                 stop(stop.member());
+            } else if (step instanceof Step.Lane change) {
+                // The group's start is fixed by a member of its own, and an ordered canary waits for that member.
+                if (running.isEmpty()) {
+                    start(0);
+                }
+                observer.expectDelay();
+                canary.run(change, traffic);
             } else if (step instanceof Step.Reset reset) {
+                canary.close();
                 reset(reset.tool(), reset.to());
             } else {
                 run((Simple) step);
@@ -212,6 +222,7 @@ final class ProgramRun {
     }
 
     private void pause() {
+        canary.close();
         cluster.mustRun("group pause " + name);
         int next = traffic.end().number();
         history.add("the group is paused", model -> model.paused(next));
@@ -257,6 +268,9 @@ final class ProgramRun {
     }
 
     private void recreate() {
+        if (running.isEmpty()) {
+            canary.close();
+        }
         lose(cluster.groups());
         if (cluster.isApache()) {
             hosts.operator().run("deleteTopic", name);
@@ -287,7 +301,9 @@ final class ProgramRun {
         isMoving = false;
         isResetPending = false;
         observer.awaitDeliveries(running);
-        observer.noteCommits(running);
+        if (canary.hasCommitted()) {
+            observer.noteCommits(running);
+        }
         history.add("settled", model -> model.mayRewindLate(false));
     }
 
@@ -309,6 +325,7 @@ final class ProgramRun {
     /** Runs before a fault, while the other programs still run their steps. */
     void prepareFor(Fault fault) {
         attempt("before " + fault, () -> {
+            canary.prepareFor(fault);
             if (fault == Fault.DRAIN) {
                 consumeEverything();
                 traffic.sendToAll(1);
@@ -336,6 +353,7 @@ final class ProgramRun {
             default -> false;
         };
         if (fault == Fault.KILL_CONSUMERS) {
+            canary.killed();
             history.add("member 1 is gone", model -> model.stopped(Hosts.EXPOSED_MEMBER));
         }
         if (losesCommits) {
@@ -351,7 +369,9 @@ final class ProgramRun {
         } else if (fault == Fault.DRAIN) {
             history.add(broker + " is drained", model -> model.retired(broker));
         } else if (fault == Fault.FREEZE_CONSUMERS
-                && (running.contains(Hosts.EXPOSED_MEMBER) || (way.isGrpc() && hasExposedMemberRun))) {
+                && (running.contains(Hosts.EXPOSED_MEMBER)
+                        || canary.exists()
+                        || (way.isGrpc() && hasExposedMemberRun))) {
             wasFrozen = true;
             // The last receive of a gRPC member outlasts its stop.
             // It resumes with what it has fetched, whatever the others have committed.
@@ -370,6 +390,7 @@ final class ProgramRun {
 
     void recoverFrom(Fault fault) {
         if (fault == Fault.REPLACE_BROKER || fault == Fault.ADD_GROUP) {
+            attempt("the lane after " + fault, canary::declare);
             attempt("after " + fault, traffic::declare);
         }
     }

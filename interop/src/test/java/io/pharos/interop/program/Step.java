@@ -105,6 +105,28 @@ sealed interface Step {
         }
     }
 
+    /** The steps of a canary, which runs in the process that {@link Fault}s kill and freeze. */
+    enum Lane implements Step {
+        /** Starts it with half of the messages, and waits until its lane is open. */
+        START_CANARY,
+        /** Gives it all messages, and sends until it has one. */
+        GROW_CANARY,
+        /** Its lane closes some seconds later. */
+        STOP_CANARY,
+        /** Runs {@code group close}, whether it runs or not. */
+        CLOSE_LANE;
+
+        @Override
+        public boolean isPortable() {
+            return false;
+        }
+
+        @Override
+        public String toString() {
+            return "Step.Lane." + name();
+        }
+    }
+
     /** A step that hits all programs of a batch. They wait for each other, and it happens once. */
     enum Fault implements Step {
         /** Stops the master of the last broker group cleanly, and starts it. */

@@ -39,6 +39,7 @@ enum ReplicaState {
     TIMERS,
     TRANSACTIONS,
     LITE_TOPICS,
+    LANES,
     POP;
 
     private Map<?, ?> read(BrokerClient broker, Path store) throws IOException {
@@ -55,6 +56,7 @@ enum ReplicaState {
             case QUEUES ->
                 broker.topics().values().stream().collect(Collectors.toMap(TopicConfig::name, broker::ranges));
             case LITE_TOPICS -> LiteLoad.read(broker);
+            case LANES -> LaneLoad.read(store);
             case DELAYS -> Map.of("level 1", broker.runtime().delayOffset(1));
             case TIMERS ->
                 timers(broker).stream()

@@ -24,6 +24,7 @@ final class Traffic implements AutoCloseable {
             KeyLoad::new,
             GrpcLoad::new,
             LiteLoad::new,
+            LaneLoad::new,
             OffsetLoad::new,
             MetadataLoad::new,
             QuotaLoad::new,
