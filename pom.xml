@@ -89,6 +89,7 @@
     <!-- Users of pharos-junit must not be forced from JUnit 5 to 6. -->
     <junit.version>5.14.4</junit.version>
     <kafka.version>4.4.0</kafka.version>
+    <pulsar.version>4.2.4</pulsar.version>
     <logback.version>1.6.10</logback.version>
     <!-- 9.12 is the last for Java 17. -->
     <lucene.version>9.12.3</lucene.version>
@@ -334,6 +335,11 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pulsar</groupId>
+        <artifactId>pulsar-client-api</artifactId>
+        <version>${pulsar.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -43,6 +43,11 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
+    <!-- bench/run adds the implementation. -->
+    <dependency>
+      <groupId>org.apache.pulsar</groupId>
+      <artifactId>pulsar-client-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.rabbitmq</groupId>
       <artifactId>amqp-client</artifactId>
@@ -113,7 +118,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Must be last: it bundles its own copies of the gRPC API's classes. Only the queue benchmark runs with it. -->
+    <!-- Must be last: it bundles its own copies of the gRPC API's classes. Only the benchmarks queue and grpc run with it. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>

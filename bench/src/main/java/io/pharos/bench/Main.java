@@ -10,6 +10,7 @@ import io.pharos.bench.developer.DeveloperBenchmark;
 import io.pharos.bench.nameserver.NameServerBenchmark;
 import io.pharos.bench.pop.PopBenchmark;
 import io.pharos.bench.queue.GrpcBenchmark;
+import io.pharos.bench.queue.KeysBenchmark;
 import io.pharos.bench.queue.QueueBenchmark;
 import io.pharos.bench.replication.ReplicationBenchmark;
 import io.pharos.bench.spring.SpringBenchmark;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {
             QueueBenchmark.class,
+            KeysBenchmark.class,
             GrpcBenchmark.class,
             ClientBenchmark.class,
             SpringBenchmark.class,

@@ -36,8 +36,15 @@ public record ProduceLoad(String name, int bodyBytes, int inFlight, int producer
 
     /** Each body starts with its number, from 0. */
     public Map<String, Double> run(ProduceTarget system, List<String> names, int messages) {
-        List<String> keyNames =
-                IntStream.range(0, keys).mapToObj(number -> "key-" + number).toList();
+        return run(
+                system,
+                names,
+                IntStream.range(0, keys).mapToObj(number -> "key-" + number).toList(),
+                messages);
+    }
+
+    /** Each producer takes these ordering keys in turn, from the first. */
+    public Map<String, Double> run(ProduceTarget system, List<String> names, List<String> keyNames, int messages) {
         List<ProduceTarget.Sender> senders = Stream.generate(() -> system.sender(names, keyNames))
                 .limit(producers)
                 .toList();

@@ -5,7 +5,7 @@ import java.util.List;
 /** Repeats the elements of a list. Not thread-safe. */
 public final class Rotation<T> {
     private final List<T> elements;
-    private int index;
+    private int index = -1;
 
     public Rotation(List<T> elements) {
         this.elements = elements;

@@ -99,7 +99,7 @@ final class PharosQueue implements WorkQueue {
         return workers;
     }
 
-    private static void poll(PopConsumer consumer, int maxMessages, Tally tally) {
+    static void poll(PopConsumer consumer, int maxMessages, Tally tally) {
         List<PoppedMessage> messages = consumer.receive(maxMessages, INVISIBLE, WAIT);
         int[] numbers = new int[messages.size()];
         CompletableFuture<?>[] confirmations = new CompletableFuture<?>[messages.size()];

@@ -10,28 +10,43 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.IntConsumer;
 
 /** Records which messages of a backlog were acknowledged, by the number that starts each body. Thread-safe. */
 final class Tally {
     private final AtomicIntegerArray acknowledged;
     private final AtomicInteger missing;
+    private final IntConsumer check;
     private final AtomicInteger duplicates = new AtomicInteger();
     private final CompletableFuture<Long> endNanos = new CompletableFuture<>();
     private volatile boolean started;
     private volatile long startNanos;
 
     Tally(int messages) {
+        this(messages, number -> {});
+    }
+
+    /** {@code check} gets the number of each received message. */
+    Tally(int messages, IntConsumer check) {
+        this.check = check;
         acknowledged = new AtomicIntegerArray(messages);
         missing = new AtomicInteger(messages);
     }
 
-    /** Returns the message's number. The first call starts the clock, so that joining a group does not count. */
-    int received(ByteBuffer body) {
+    /** Starts the clock, unless it runs. */
+    void start() {
         if (!started) {
             startNanos = System.nanoTime();
             started = true;
         }
-        return Math.toIntExact(body.getLong(body.position()));
+    }
+
+    /** Returns the message's number. The first call starts the clock, so that joining a group does not count. */
+    int received(ByteBuffer body) {
+        start();
+        int number = Math.toIntExact(body.getLong(body.position()));
+        check.accept(number);
+        return number;
     }
 
     void acknowledged(int number) {
