@@ -4,7 +4,6 @@ import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Request;
-import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.internal.quota.UrgentSend;
 import io.pharos.protocol.message.MessageProperties;
@@ -89,7 +88,7 @@ final class Batch {
             properties += InnerBatch.describe(sends.size(), body.remaining());
             sysFlag = InnerBatch.FLAGS;
         }
-        ByteBuffer compressed = compression == 0 ? body : BodyCodec.compress(compression, body);
+        ByteBuffer compressed = compression == 0 ? body : broker.compressor.compress(compression, body);
         if (compressed.remaining() < body.remaining()) {
             SPARE.set(body);
             sysFlag |= compression;

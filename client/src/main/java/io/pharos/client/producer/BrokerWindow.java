@@ -21,6 +21,7 @@ final class BrokerWindow {
     private static final long AVOID_NANOS = Duration.ofSeconds(5).toNanos();
 
     final String address;
+    final BatchCompressor compressor = new BatchCompressor();
 
     /** Whether the last response said so. After a failure, another kind of broker may have the address. */
     boolean hasBatchTopic;
