@@ -189,21 +189,21 @@ public final class PopHandlers {
         if (request.liteTopic() != null) {
             return lite.all().get(0).ack(request).thenApply(done -> Reply.OK);
         }
+        List<Long> offsets = List.of(request.offset());
+        long popTime = request.receipt().popTime();
+        CompletableFuture<Void> stored;
         if (exchange.connection() instanceof VerifiedConnection frontEnd) {
-            // A gRPC client has a call for each message. The calls of one read share a record, without a change of
-            // threads.
-            CompletableFuture<Void> added = service.addAck(
-                    queueOf(request),
-                    List.of(request.offset()),
-                    request.receipt().popTime());
+            // A gRPC client has a call for each message. The calls of one read share a record.
+            stored = service.addAck(queueOf(request), offsets, popTime);
             frontEnd.afterPendingRequests(service::flush);
-            return added.thenApply(done -> Reply.OK);
+        } else if (consumers.contains(exchange.connection())) {
+            // Pharos's client forms batches itself, so nothing is gained by a change of threads.
+            stored = service.addAck(queueOf(request), offsets, popTime);
+            service.flush();
+        } else {
+            stored = service.ack(queueOf(request), offsets, popTime);
         }
-        return service.ack(
-                        queueOf(request),
-                        List.of(request.offset()),
-                        request.receipt().popTime())
-                .thenApply(done -> Reply.OK);
+        return stored.thenApply(done -> Reply.OK);
     }
 
     private CompletionStage<Reply> ack(BatchAck request) {
