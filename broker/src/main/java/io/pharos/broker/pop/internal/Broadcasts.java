@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.pop.NamedPop;
+import io.pharos.protocol.route.Names;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,10 @@ final class Broadcasts {
 
     private final Map<GroupQueue, Backlog> backlogs = new ConcurrentHashMap<>();
     private final Set<PopChange.SeekAll> resets = ConcurrentHashMap.newKeySet();
+
+    /** The targets of pending resets to which the instances have been moved. */
+    private final Map<GroupQueue, Long> appliedResets = new ConcurrentHashMap<>();
+
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
     private record Client(GroupTopic subscription, String id) {}
@@ -147,8 +153,7 @@ final class Broadcasts {
                 .thenApply(applied -> {
                     int given = Objects.requireNonNullElse(instances.find(key, client.id), number);
                     heard(given);
-                    starts.forEach(start ->
-                            context.offsets().followed(start.queue().withInstance(GroupQueue.SHARED), start.offset()));
+                    context.offsets().publish();
                     wakeUp.accept(key.withInstance(given));
                     return given;
                 });
@@ -173,12 +178,14 @@ final class Broadcasts {
         return number;
     }
 
-    /** The first clients take over what the group was owed before its broadcast, or by a reset while none was running. */
+    /** New clients take over what the group was owed before its broadcast, and the resets and resent dead letters that no client has received. */
     private long startOf(GroupQueue queue, long sinceMillis) {
         Map<String, Integer> clients = instances.of(queue.groupTopic());
-        long owed = clients == null
-                ? context.offsets().committed(queue)
-                : clients.isEmpty() ? context.offsets().reset(queue) : -1;
+        long reset = context.offsets().reset(queue);
+        if (reset >= 0 && (clients == null || clients.isEmpty())) {
+            appliedResets.put(queue, reset);
+        }
+        long owed = clients == null ? context.offsets().committed(queue) : reset;
         if (owed >= 0) {
             backlogs.put(queue, new Backlog(owed, clock.monotonicNanos()));
         } else if (clients == null) {
@@ -186,6 +193,12 @@ final class Broadcasts {
         }
         try {
             long end = store.maxOffset(queue.topic(), queue.queueId());
+            if (queue.topic().startsWith(Names.RETRY)) {
+                long undelivered = Math.max(context.offsets().start(queue), furthestCursor(queue));
+                if (undelivered < end) {
+                    backlogs.putIfAbsent(queue, new Backlog(undelivered, clock.monotonicNanos()));
+                }
+            }
             Backlog backlog = backlogs.get(queue);
             if (backlog != null) {
                 return Math.min(backlog.offset, end);
@@ -195,6 +208,26 @@ final class Broadcasts {
                     : store.offsetByTime(queue.topic(), queue.queueId(), sinceMillis, true);
         } catch (IOException failure) {
             throw PopService.unreadable(failure);
+        }
+    }
+
+    /** -1 if no instance has a cursor in the queue. */
+    private long furthestCursor(GroupQueue queue) {
+        return instances.numbersOf(queue.groupTopic()).stream()
+                .flatMap(number -> Stream.ofNullable(context.state().find(queue.withInstance(number))))
+                .mapToLong(state -> state.position().cursor())
+                .max()
+                .orElse(-1);
+    }
+
+    /** A reset stays pending until a client has read from its target, because the known clients may all have stopped. */
+    private void advanceReset(GroupQueue queue) throws IOException {
+        Long target = appliedResets.get(queue);
+        if (target == null || target != context.offsets().reset(queue)) {
+            followReset(queue);
+        } else if (furthestCursor(queue) > target || target >= store.maxOffset(queue.topic(), queue.queueId())) {
+            context.offsets().followed(queue, target);
+            appliedResets.remove(queue, target);
         }
     }
 
@@ -210,12 +243,13 @@ final class Broadcasts {
                 new PopChange.SeekAll(queue, context.offsets().reset(queue));
         GroupTopic key = queue.groupTopic().subscription();
         if (change.offset() >= 0 && !instances.numbersOf(key).isEmpty() && resets.add(change)) {
+            appliedResets.remove(queue);
             backlogs.remove(queue);
             CompletableFuture<?> unused = context.log()
                     .commit(change)
                     .thenAccept(applied -> {
                         if (applied) {
-                            context.offsets().followed(queue, change.offset());
+                            appliedResets.put(queue, change.offset());
                             instances.numbersOf(key).forEach(number -> wakeUp.accept(key.withInstance(number)));
                         }
                     })
@@ -229,6 +263,7 @@ final class Broadcasts {
         heardNanos.keySet().removeIf(number -> !instances.contains(number));
         joined.values().removeIf(start -> nowNanos - start.atNanos > SILENCE.toNanos());
         backlogs.values().removeIf(backlog -> nowNanos - backlog.sinceNanos > BACKLOG_NANOS);
+        appliedResets.keySet().removeIf(queue -> context.offsets().reset(queue) < 0);
         if (!instances.subscriptions().isEmpty() && sweeping.compareAndSet(false, true)) {
             CompletableFuture<?> unused = CompletableFuture.completedFuture(instances.subscriptions())
                     .thenAcceptAsync(
@@ -249,7 +284,7 @@ final class Broadcasts {
         });
         try {
             for (GroupQueue queue : context.rules().queues(key.group(), key.topic(), -1)) {
-                followReset(queue);
+                advanceReset(queue);
                 context.offsets().publishBroadcast(queue);
             }
         } catch (IOException | UncheckedIOException | RequestFailed failure) {
@@ -271,5 +306,6 @@ final class Broadcasts {
         heardNanos.clear();
         joined.clear();
         backlogs.clear();
+        appliedResets.clear();
     }
 }

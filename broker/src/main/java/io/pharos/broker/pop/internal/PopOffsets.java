@@ -258,11 +258,11 @@ final class PopOffsets {
         }
     }
 
-    /** Updates the offset of a group that broadcasts. Without an instance it is owed nothing. May wait for the disk. */
+    /** Updates the offset of a group that broadcasts. Without an instance it is owed only resent dead letters. May wait for the disk. */
     void publishBroadcast(GroupQueue queue) throws IOException {
         long end = store.maxOffset(queue.topic(), queue.queueId());
         synchronized (this) {
-            if (state.ownersOf(queue).isEmpty()) {
+            if (state.ownersOf(queue).isEmpty() && !queue.topic().startsWith(Names.RETRY)) {
                 publish(queue, end, end, false);
             } else {
                 publish(queue);

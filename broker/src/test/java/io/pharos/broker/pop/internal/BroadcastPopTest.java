@@ -153,6 +153,40 @@ class BroadcastPopTest {
         assertThat(offset()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {5, 300})
+    void aResetAfterTheClientsHaveStoppedReachesTheirSuccessors(int secondsUntilStart) {
+        subscribe("stopped");
+        String id = world.send(0, "a");
+        world.ack(pop("stopped"));
+
+        world.offsets.reset(GROUP, TOPIC, 0, 0);
+        world.pass(secondsUntilStart);
+
+        assertOnlyTheNextClientsReceive(id);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 300})
+    void aDeadLetterResentAfterTheClientsHaveStoppedReachesTheirSuccessors(int secondsUntilStart) {
+        subscribe("stopped");
+        String retries = PopReceipt.storedTopic(GROUP, TOPIC, 2);
+        world.retryQueues.add(new GroupQueue(GROUP, retries, 0));
+
+        String id = world.send(retries, 0, "resent");
+        world.pass(secondsUntilStart);
+
+        assertOnlyTheNextClientsReceive(id);
+    }
+
+    private void assertOnlyTheNextClientsReceive(String id) {
+        assertThat(world.ack(pop("a"))).containsExactly(id);
+        world.pass(5);
+        assertThat(world.ack(pop("b"))).containsExactly(id);
+        world.pass(65);
+        subscribe("a", "b", "later");
+    }
+
     @Test
     void turningItOnAndOffLosesNothing() {
         setBroadcast(false);
