@@ -98,6 +98,18 @@ class PauseAndLettersTest {
     }
 
     @Test
+    void pauseAndResumeNameTheLanesThatTheyLeaveOut() {
+        cluster.ok("group create stable");
+        cluster.ok("group create canary --attribute lane.of=stable --attribute lane.percent=5");
+
+        assertThat(cluster.ok("group pause stable")).contains("lanes that are not paused: canary");
+        cluster.ok("group pause canary");
+        assertThat(cluster.ok("group resume stable")).contains("lanes that are still paused: canary");
+        cluster.ok("group resume canary");
+        assertThat(cluster.ok("group resume stable")).doesNotContain("canary");
+    }
+
+    @Test
     void planKeepsItsRateAndLeavesLaterLetters() {
         cluster.ok("group create bulk");
         for (int i = 0; i < 80; i++) {

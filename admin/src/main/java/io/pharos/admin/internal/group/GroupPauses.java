@@ -13,6 +13,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.roster.Subject;
@@ -45,10 +46,24 @@ public record GroupPauses(AdminClient client) {
                         ChangePlan.Kind.ADDITIVE,
                         tables,
                         (broker, groups) -> Step.of(
-                                        () -> store(broker, groups.getOrDefault(group, GroupConfig.of(group)), paused))
+                                        () -> store(broker, groups.getOrDefault(group, GroupConfig.of(group)), paused)
+                                                + otherLanes(groups, group, paused))
                                 .verifiedBy(() ->
                                         GroupPause.isPaused(broker.groups().get(group)) == paused))
                 .changing(Subject.Type.GROUP.of(group)));
+    }
+
+    /** Names the lanes of a group that are not in its new state. */
+    private static String otherLanes(Map<String, GroupConfig> groups, String base, boolean paused) {
+        List<String> lanes = groups.values().stream()
+                .filter(lane ->
+                        base.equals(lane.attributes().get(LaneSettings.OF)) && GroupPause.isPaused(lane) != paused)
+                .map(GroupConfig::name)
+                .sorted()
+                .toList();
+        return lanes.isEmpty()
+                ? ""
+                : "; lanes that are " + (paused ? "not" : "still") + " paused: " + String.join(", ", lanes);
     }
 
     private static String store(BrokerClient broker, GroupConfig before, boolean paused) {
