@@ -63,6 +63,9 @@ final class ClientSession implements VerifiedConnection {
     /** A client has a stream for each address by which it knows this broker. */
     private static final int MAX_STREAMS = 4;
 
+    /** A heartbeat can leave its subscriptions out only if it has a fingerprint. */
+    private static final int ANY_FINGERPRINT = 1;
+
     private static final int LARGE_COMMAND_BYTES = 4 << 20;
 
     private final BrokerCore core;
@@ -74,6 +77,7 @@ final class ClientSession implements VerifiedConnection {
     private final SortedSet<String> producerGroups = new TreeSet<>();
     private final Set<String> halfMessageTopics = new HashSet<>();
     private SortedMap<String, Membership> memberships = new TreeMap<>();
+    private boolean hasSettings;
     private volatile Sdk sdk;
     private volatile boolean pushConsumer;
     private volatile long requestTimeoutMillis;
@@ -107,6 +111,10 @@ final class ClientSession implements VerifiedConnection {
 
     private CompletableFuture<Reply> extend(Handles.Receipt receipt, RenewLease renewal) {
         return brokers.call(caller, receipt.brokerName(), receipt.topic(), renewal);
+    }
+
+    String clientId() {
+        return caller.clientId();
     }
 
     Renewals renewals() {
@@ -152,6 +160,7 @@ final class ClientSession implements VerifiedConnection {
     CompletableFuture<?> apply(Settings settings) {
         synchronized (this) {
             requestTimeoutMillis = Resources.millis(settings.getRequestTimeout());
+            hasSettings = true;
             sdk = Sdk.of(settings.getUserAgent());
             identify(settings.getClientType());
             memberships = ClientSettings.memberships(settings, core.clock().wallMillis());
@@ -266,8 +275,14 @@ final class ClientSession implements VerifiedConnection {
         HeartBeatBody body;
 
         synchronized (this) {
+            // A consumer that has reconnected may send its settings only after minutes.
+            boolean lacksSubscriptions = !hasSettings && !memberships.isEmpty();
             body = new HeartBeatBody(
-                    caller.clientId(), streams.isEmpty() ? new TreeSet<>() : producerGroups, memberships, 0, false);
+                    caller.clientId(),
+                    streams.isEmpty() ? new TreeSet<>() : producerGroups,
+                    memberships,
+                    lacksSubscriptions ? ANY_FINGERPRINT : 0,
+                    lacksSubscriptions);
         }
         return brokers.local(this, HeartBeat.of(body), sdk.remotingLanguage());
     }

@@ -194,11 +194,15 @@ final class ClientSessions {
     private void scan() {
         long now = core.clock().monotonicNanos();
         long scan = scans++;
+        MovedClients moved = new MovedClients(core.cluster(), core.config().address());
         sessions.forEach((id, session) -> {
             if (!session.isOpen()) {
                 end(id, session);
             } else if (session.hasLeft(now)) {
-                session.renewals().releaseAll();
+                session.renewals()
+                        .releaseUnless(topics -> brokers.isProxy()
+                                ? moved.contains(session.clientId(), topics)
+                                : CompletableFuture.completedFuture(false));
                 end(id, session);
             } else {
                 session.renewals().renewDue();

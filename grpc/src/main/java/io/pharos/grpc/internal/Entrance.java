@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 record Entrance(BrokerCore core, Brokers brokers) {
     /** In {@code DIRECT} mode the other calls follow the routes, and leave a drained broker by themselves. */
     void called(Caller caller) {
+        caller.connection().calledNanos().set(core.clock().monotonicNanos());
         if (brokers.isProxy()) {
             core.enteringClients().entered(caller.clientId(), caller.connection());
         }

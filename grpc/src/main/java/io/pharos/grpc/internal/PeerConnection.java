@@ -4,20 +4,24 @@ import io.grpc.Attributes;
 import io.pharos.broker.frontend.internal.EnteringClients;
 import io.pharos.remoting.internal.PortGuard;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * A client's TCP connection.
  *
  * @param heldBytes memory of its unfinished calls, see {@link CallMemory}
+ * @param calledNanos when its last call began
  * @param toldToReconnect whether the server has begun to close it
  * @param admitted whether the access rules have accepted any of its calls
  */
 record PeerConnection(
         PortGuard.Peer peer,
         AtomicLong heldBytes,
+        AtomicLong calledNanos,
         AtomicBoolean toldToReconnect,
         AtomicBoolean admitted,
         SignatureVerifier signatures)
@@ -25,9 +29,16 @@ record PeerConnection(
     static final Attributes.Key<PeerConnection> KEY = Attributes.Key.create("pharos.connection");
 
     private static final long MAX_BYTES_BEFORE_ADMISSION = 256 << 10;
+    private static final long MAX_TRANSIT_NANOS = Duration.ofSeconds(10).toNanos();
 
     PeerConnection(PortGuard.Peer peer) {
-        this(peer, new AtomicLong(), new AtomicBoolean(), new AtomicBoolean(), new SignatureVerifier());
+        this(
+                peer,
+                new AtomicLong(),
+                new AtomicLong(),
+                new AtomicBoolean(),
+                new AtomicBoolean(),
+                new SignatureVerifier());
     }
 
     /** The access rules have refused a call. A peer without access must not fill the memory with unread refusals. */
@@ -62,6 +73,11 @@ record PeerConnection(
             var unused = peer.channel().close();
         }
         return isFirst;
+    }
+
+    /** Tells whether the connection has broken so soon after a response that the client may not have it. */
+    BooleanSupplier mayLoseResponseOf(long sentNanos) {
+        return () -> !mayReturn() && calledNanos.get() - sentNanos < MAX_TRANSIT_NANOS;
     }
 
     Executor eventLoop() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** ReceiveMessage. Thread-safe. */
@@ -232,6 +233,8 @@ final class Receiving {
             List<Message> messages = new ArrayList<>(records.size());
             Resource topic = Resources.repeatable(request.getMessageQueue().getTopic());
             DigestType digest = caller.sdk().bodyDigest();
+            BooleanSupplier mayBeLost =
+                    caller.connection().mayLoseResponseOf(core.clock().monotonicNanos());
             long room = Math.min(memory.room(), MAX_RESPONSE_BYTES);
             for (int i = 0; i < records.size() && room > 0 && caller.isOpen(); i++) {
                 Message.Builder message;
@@ -259,7 +262,7 @@ final class Receiving {
                                         ? request.getInvisibleDuration()
                                         : Resources.duration(Renewals.LEASE_MILLIS));
                 if (renewals != null) {
-                    renewals.add(handle, receipts.get(i), attemptId, firstCounts);
+                    renewals.add(handle, receipts.get(i), attemptId, firstCounts, mayBeLost);
                 }
                 messages.add(message.build());
                 room -= messages.get(i).getSerializedSize();

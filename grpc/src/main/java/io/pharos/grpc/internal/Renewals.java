@@ -6,11 +6,17 @@ import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the messages of one push consumer invisible while it works on them. Thread-safe. */
@@ -35,11 +41,18 @@ final class Renewals {
         final Handles.Receipt receipt;
         final @Nullable String attemptId;
         final boolean isLarge;
+        final BooleanSupplier mayBeLost;
         final long sinceNanos;
         volatile long dueNanos;
         volatile long visibleAt;
 
-        Held(Handles.Receipt receipt, @Nullable String attemptId, boolean isLarge, long nowNanos) {
+        Held(
+                Handles.Receipt receipt,
+                @Nullable String attemptId,
+                boolean isLarge,
+                BooleanSupplier mayBeLost,
+                long nowNanos) {
+            this.mayBeLost = mayBeLost;
             this.isLarge = isLarge;
             this.attemptId = attemptId;
             this.receipt = receipt;
@@ -77,9 +90,15 @@ final class Renewals {
      *
      * @param attemptId that of its receive, if it had one
      * @param isLarge whether the message itself may be the reason that its response is lost
+     * @param mayBeLost whether its response may not have arrived. Renewals would then hide it, and block its key, for hours.
      */
-    void add(String handle, Handles.Receipt receipt, @Nullable String attemptId, boolean isLarge) {
-        if (held.put(handle, new Held(receipt, attemptId, isLarge, clock.monotonicNanos())) == null) {
+    void add(
+            String handle,
+            Handles.Receipt receipt,
+            @Nullable String attemptId,
+            boolean isLarge,
+            BooleanSupplier mayBeLost) {
+        if (held.put(handle, new Held(receipt, attemptId, isLarge, mayBeLost, clock.monotonicNanos())) == null) {
             total.incrementAndGet();
         }
     }
@@ -115,7 +134,8 @@ final class Renewals {
     void renewDue() {
         long now = clock.monotonicNanos();
         held.forEach((handle, message) -> {
-            if (now - message.sinceNanos > MAX_HOLD_NANOS) {
+            if (now - message.sinceNanos > MAX_HOLD_NANOS
+                    || (now - message.dueNanos >= 0 && message.mayBeLost.getAsBoolean())) {
                 remove(handle);
             } else if (now - message.dueNanos >= 0) {
                 message.dueNanos = now + RENEW_AFTER_NANOS;
@@ -147,9 +167,22 @@ final class Renewals {
 
     /** The consumer has left, so others may have its messages. */
     void releaseAll() {
+        releaseUnless(topics -> CompletableFuture.completedFuture(false));
+    }
+
+    /** A consumer that has only moved to another broker gets a last lease instead. {@code hasMoved} gets the topics of its messages. */
+    void releaseUnless(Function<Set<String>, CompletableFuture<Boolean>> hasMoved) {
+        List<Held> messages = new ArrayList<>();
         held.forEach((handle, message) -> {
             if (remove(handle)) {
-                CompletableFuture<?> unused = extend(message, RELEASE_MILLIS, false);
+                messages.add(message);
+            }
+        });
+        Set<String> topics =
+                messages.stream().map(message -> message.receipt.topic()).collect(Collectors.toSet());
+        CompletableFuture<?> unused = hasMoved.apply(topics).thenAccept(moved -> {
+            for (Held message : messages) {
+                CompletableFuture<?> unusedLease = extend(message, moved ? LEASE_MILLIS : RELEASE_MILLIS, false);
             }
         });
     }

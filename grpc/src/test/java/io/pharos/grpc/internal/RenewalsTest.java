@@ -37,7 +37,11 @@ class RenewalsTest {
     @BeforeEach
     void hold() {
         renewals.add(
-                "h", new Handles.Receipt("g", "T", new PopReceipt(0, POP_TIME, 0, 0, 0, "b", 0, 0), 0), null, false);
+                "h",
+                new Handles.Receipt("g", "T", new PopReceipt(0, POP_TIME, 0, 0, 0, "b", 0, 0), 0),
+                null,
+                false,
+                () -> false);
     }
 
     private void after(Duration time) {

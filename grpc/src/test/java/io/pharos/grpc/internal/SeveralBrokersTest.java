@@ -18,13 +18,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.grpc.internal.GrpcRig.Exchange;
@@ -164,6 +167,80 @@ class SeveralBrokersTest {
         assertThat(b.remoting(names.address(), fence).code()).isZero();
         await().until(() -> b.broker.core().cluster().route(TOPIC.getName()).join().orElseThrow().queues().stream()
                 .anyMatch(queues -> (queues.permission() & Permission.WRITE) == 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDisconnectedConsumerKeepsItsMessageOnlyIfItHasMovedToAnotherBroker(boolean moves) throws Exception {
+        start("grpcRouteMode", "PROXY");
+        GrpcRig next = cluster.broker("c", "grpcRouteMode", "PROXY");
+        await().until(() -> b.broker
+                        .core()
+                        .cluster()
+                        .route(TOPIC.getName())
+                        .join()
+                        .orElseThrow()
+                        .brokers()
+                        .size()
+                == 3);
+        Channel other = a.connect("other");
+        send(other, message("slow"));
+        Channel atB = b.connect("client");
+        Exchange<TelemetryCommand, TelemetryCommand> stream = subscribe(atB);
+        receive(atB, fromA(0, LONG).setAutoRenew(true)).handle();
+
+        stream.call.cancel("the balancer restarts", null);
+        subscribe(next.connect(moves ? "client" : "stranger"));
+        await().atMost(MINUTE).until(() -> {
+            clock.skip(500);
+            return a.metrics().contains("change_message_invisibletime");
+        });
+        clock.skip(2_000);
+
+        assertThat(receive(other, fromA(LONG, 0)).messages()).hasSize(moves ? 0 : 1);
+    }
+
+    @Test
+    void aMessageWhoseResponseMayBeLostWithItsConnectionIsNotRenewed() throws Exception {
+        start("grpcRouteMode", "PROXY");
+        Channel producer = a.connect("producer");
+        Channel reconnected = b.connect("client");
+        subscribe(reconnected);
+        ManagedChannel breaking = b.channelBuilder().usePlaintext().build();
+        Channel first = GrpcRig.withHeaders(breaking, "client");
+        send(producer, message("arrived"));
+        receive(first, fromA(0, LONG).setAutoRenew(true)).handle();
+        clock.skip(11_000);
+        send(producer, message("lost"));
+        receive(first, fromA(0, LONG).setAutoRenew(true)).handle();
+
+        breaking.shutdownNow();
+        await().until(() -> b.broker.core().enteringClients().list().stream()
+                .noneMatch(client -> client.clientId().equals("client")));
+        clock.skip(31_000);
+        await().atMost(MINUTE).until(() -> a.metrics().contains("change_message_invisibletime"));
+        clock.skip(30_000);
+
+        assertThat(receive(reconnected, fromA(LONG, 0)).bodies()).containsExactly("lost");
+    }
+
+    @Test
+    void aConsumerWithoutSettingsDoesNotCountAsSubscribingDifferently() throws Exception {
+        start("refuseDifferentSubscriptions", "true");
+        subscribe(b.connect("settled"));
+        HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
+                .setGroup(GROUP)
+                .setClientType(ClientType.PUSH_CONSUMER)
+                .build();
+
+        assertStatus(stub(b.connect("moved")).heartbeat(heartbeat).getStatus(), Code.OK, "");
+    }
+
+    private static Exchange<TelemetryCommand, TelemetryCommand> subscribe(Channel channel) throws Exception {
+        Exchange<TelemetryCommand, TelemetryCommand> stream = telemetry(channel);
+        stream.call.sendMessage(GrpcRig.settings(ClientType.PUSH_CONSUMER));
+        stream.next();
+        return stream;
     }
 
     /** Rust spreads the calls of one client over all its endpoints. */
