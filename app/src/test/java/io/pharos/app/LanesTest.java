@@ -18,6 +18,7 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.protocol.broker.DeleteGroup;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
@@ -247,6 +248,18 @@ class LanesTest {
         awaitStable();
         assertThat(canary).contains("1", "2");
         assertThat(byKey.values()).hasSize(20).containsOnly(List.of(0, 1, 2, 3, 4, 5));
+    }
+
+    @Test
+    void orderedLaneDoesNotWaitForMessagesThatTheBaseGroupRejects() {
+        create("rejecting", "lane.percent=100 --ordered");
+        cluster.join(brokers.get(0), base, "never-commits", "CLUSTERING", Subscription.toTags(base, "paid", 1));
+        send("unwanted", "TAGS=refund");
+        consumer(lane).listenInOrder(message -> canary.add(message.text()));
+        awaitOpen();
+        send("wanted", "TAGS=paid");
+
+        await().untilAsserted(() -> assertThat(canary).containsExactly("wanted"));
     }
 
     private void sendToAllKeys(int number) {

@@ -228,7 +228,17 @@ final class FixedPrograms {
 
     /** Each way to consume in a lane that opens, grows, closes, opens again and loses its canary. */
     static Batch withLanes() {
-        List<Program> programs = new ArrayList<>();
+        // An ordered canary must not wait for the messages before its base group's start.
+        List<Program> programs = new ArrayList<>(List.of(Program.of(
+                JAVA_5_5_0,
+                LITE_PULL,
+                LAST,
+                new Send(2),
+                new Send(2),
+                EXPIRE,
+                Step.Lane.START_CANARY,
+                Step.Lane.GROW_CANARY,
+                Fault.KILL_CONSUMERS)));
         for (Library library : List.of(JAVA_4_9_7, JAVA_5_5_0, GRPC_JAVA)) {
             for (Way way : Way.values()) {
                 if (library.supports(way) && !way.keepsOwnOffsets()) {

@@ -39,7 +39,7 @@ final class LaneLoad extends SteppedLoad {
     private final Deliveries deliveries = new Deliveries();
 
     LaneLoad(Clients clients) {
-        super(Duration.ofSeconds(2));
+        super(Duration.ofSeconds(1));
         cluster = clients.cluster;
         producer = clients.producer;
         base = clients.consumer(BASE).startPopping();

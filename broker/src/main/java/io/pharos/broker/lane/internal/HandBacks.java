@@ -1,6 +1,5 @@
 package io.pharos.broker.lane.internal;
 
-import io.pharos.broker.client.Member;
 import io.pharos.broker.lane.internal.Period.Phase;
 import io.pharos.broker.pop.internal.GroupQueue;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -174,7 +172,8 @@ final class HandBacks {
             GroupQueue queue = new GroupQueue(owners.base(), owners.topic(), remainder.queueId());
             long min = context.store().minOffset(queue.topic(), queue.queueId());
             // A consumer may have read far beyond its group's offset, so even an unchanged offset is reset.
-            resumptionOf(queue)
+            consumers
+                    .resumptionOf(queue)
                     .ifPresent(offset ->
                             targets.put(queue.queueId(), Math.max(min, Math.min(remainder.first(), offset))));
         }
@@ -183,30 +182,6 @@ final class HandBacks {
             context.resets().reset(owners.base(), owners.topic(), targets.keySet());
         }
         settle(owners, period);
-    }
-
-    /** Where a group can resume without skipping a message; empty if it has yet to start in the queue. */
-    private OptionalLong resumptionOf(GroupQueue queue) {
-        OptionalLong stored = context.offsets().find(queue.group(), queue.topic(), queue.queueId());
-        List<Member> members = consumers.members(queue.group()).stream()
-                .filter(member -> member.subscriptions().isEmpty()
-                        || member.subscriptions().containsKey(queue.topic()))
-                .toList();
-        if (stored.isPresent() || (members.isEmpty() && context.pulledOf(queue) == 0)) {
-            return stored;
-        }
-        boolean startsAtEnd = !members.isEmpty()
-                && members.stream()
-                        .allMatch(member -> "CONSUME_FROM_LAST_OFFSET"
-                                .equals(member.membership().consumeFromWhere()));
-        return OptionalLong.of(
-                startsAtEnd
-                        ? context.offsets()
-                                .positions()
-                                .starts()
-                                .offset(queue.group(), queue.topic(), queue.queueId())
-                                .orElse(0)
-                        : 0);
     }
 
     private void copy(Ownership owners, Period period, Work work) throws IOException {

@@ -11,6 +11,7 @@ import io.pharos.protocol.route.Names;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** Finds and counts the unfinished messages that a base group or a lane owns. Thread-safe; blocks on disk I/O. */
@@ -24,19 +25,32 @@ public final class LaneBacklog implements LagFacts.Shares {
     private static final int MAX_GAPS = 10_000;
 
     private final LaneContext context;
+    private final LaneConsumers consumers;
     private final Cache<GroupQueue, Gap> gaps =
             Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_GAPS).build();
 
     /** A range in which a group owns nothing. Consumers commit over such a range late, or never. */
     private record Gap(Ownership owners, long from, long to) {}
 
-    public LaneBacklog(LaneContext context) {
+    public LaneBacklog(LaneContext context, LaneConsumers consumers) {
+        this.consumers = consumers;
         this.context = context;
     }
 
     /** An offset, at most {@code to}, before which a group has finished all that it owns. Repeated calls reach the highest one. */
     long finishedTo(Ownership owners, GroupQueue queue, long to) throws IOException {
-        long offset = context.offsetOf(queue);
+        return finishedTo(owners, queue, context.offsetOf(queue), to, properties -> true);
+    }
+
+    /** The same for the messages that its consumers want. They need never commit those before their start, or outside their filter. */
+    private long wantedFinishedTo(Ownership owners, GroupQueue queue, long to) throws IOException {
+        long offset =
+                Math.max(context.offsetOf(queue), consumers.resumptionOf(queue).orElse(0));
+        return finishedTo(owners, queue, offset, to, consumers.filterOf(queue.group(), queue.topic()));
+    }
+
+    private long finishedTo(Ownership owners, GroupQueue queue, long offset, long to, Predicate<String> wanted)
+            throws IOException {
         Gap gap = gaps.getIfPresent(queue);
         long from = gap != null && gap.from <= offset && gap.owners.equals(owners) ? Math.max(offset, gap.to) : offset;
         if (from >= to) {
@@ -45,14 +59,19 @@ public final class LaneBacklog implements LagFacts.Shares {
         long limit = Math.min(to, from + MAX_SKIPPED);
         long owned = RecordScan.run(context.store(), queue, from, limit, record -> !owns(owners, queue, record));
         gaps.put(queue, new Gap(owners, offset, owned));
-        return RecordScan.run(context.store(), queue, owned, limit, record -> !isOwed(owners, queue, record));
+        return RecordScan.run(
+                context.store(),
+                queue,
+                owned,
+                limit,
+                record -> !isOwed(owners, queue, record) || !wanted.test(record.properties()));
     }
 
     /** The log offset before which a group has finished all that it owns in a queue. */
     long finishedInLog(Ownership owners, GroupQueue queue) throws IOException {
         long[] logOffset = {context.store().readableTo()};
         long end = context.endOf(queue);
-        RecordScan.run(context.store(), queue, finishedTo(owners, queue, end), end, record -> {
+        RecordScan.run(context.store(), queue, wantedFinishedTo(owners, queue, end), end, record -> {
             logOffset[0] = record.physicalOffset();
             return false;
         });
@@ -62,7 +81,7 @@ public final class LaneBacklog implements LagFacts.Shares {
     /** Whether a group has received a message that it has not finished. */
     boolean holdsMessages(Ownership owners, GroupQueue queue) throws IOException {
         long pulled = Math.min(context.pulledOf(queue), context.endOf(queue));
-        return finishedTo(owners, queue, pulled) < pulled;
+        return wantedFinishedTo(owners, queue, pulled) < pulled;
     }
 
     private static boolean owns(Ownership owners, GroupQueue queue, MessageRecord record) {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.lane.internal.LaneTable.GroupInTopic;
+import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.pop.internal.PopListener;
 import io.pharos.broker.pop.internal.PopService;
 import io.pharos.broker.queue.internal.QueueRead;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -147,5 +149,29 @@ public final class LaneConsumers implements PopListener {
                 .tags();
         return properties -> tags.isEmpty()
                 || tags.contains(requireNonNullElse(MessageProperties.get(properties, MessageProperties.TAGS), ""));
+    }
+
+    /** Where a group can resume without skipping a message; empty if it has yet to start in the queue. */
+    OptionalLong resumptionOf(GroupQueue queue) {
+        OptionalLong stored = context.offsets().find(queue.group(), queue.topic(), queue.queueId());
+        List<Member> members = members(queue.group()).stream()
+                .filter(member -> member.subscriptions().isEmpty()
+                        || member.subscriptions().containsKey(queue.topic()))
+                .toList();
+        if (stored.isPresent() || (members.isEmpty() && context.pulledOf(queue) == 0)) {
+            return stored;
+        }
+        boolean startsAtEnd = !members.isEmpty()
+                && members.stream()
+                        .allMatch(member -> "CONSUME_FROM_LAST_OFFSET"
+                                .equals(member.membership().consumeFromWhere()));
+        return OptionalLong.of(
+                startsAtEnd
+                        ? context.offsets()
+                                .positions()
+                                .starts()
+                                .offset(queue.group(), queue.topic(), queue.queueId())
+                                .orElse(0)
+                        : 0);
     }
 }

@@ -51,7 +51,7 @@ public final class LanesFeature implements Feature {
         this.worker = worker;
         directory = new LaneDirectory(context.groups());
         consumers = new LaneConsumers(context);
-        backlog = new LaneBacklog(context);
+        backlog = new LaneBacklog(context, consumers);
         controller = new LaneController(context, directory, consumers, backlog);
         reports = new LaneReports(context, directory, consumers, controller, lag, statistics);
     }
