@@ -44,9 +44,12 @@ public final class LaneBacklog implements LagFacts.Shares {
 
     /** The same for the messages that its consumers want. They need never commit those before their start, or outside their filter. */
     private long wantedFinishedTo(Ownership owners, GroupQueue queue, long to) throws IOException {
-        long offset =
-                Math.max(context.offsetOf(queue), consumers.resumptionOf(queue).orElse(0));
-        return finishedTo(owners, queue, offset, to, consumers.filterOf(queue.group(), queue.topic()));
+        return finishedTo(owners, queue, startOf(queue), to, consumers.filterOf(queue.group(), queue.topic()));
+    }
+
+    /** A group whose lanes take all new messages of a queue may never get an offset there. */
+    private long startOf(GroupQueue queue) throws IOException {
+        return Math.max(context.offsetOf(queue), consumers.resumptionOf(queue).orElse(0));
     }
 
     private long finishedTo(Ownership owners, GroupQueue queue, long offset, long to, Predicate<String> wanted)
@@ -113,7 +116,7 @@ public final class LaneBacklog implements LagFacts.Shares {
     }
 
     private GetGroupLag.Queue count(Ownership owners, GroupQueue queue, GetGroupLag.Queue whole) throws IOException {
-        long first = finishedTo(owners, queue, whole.max());
+        long first = finishedTo(owners, queue, startOf(queue), whole.max(), properties -> true);
         long limit = Math.min(whole.max(), first + MAX_COUNTED);
         BitSet owned = new BitSet();
         RecordScan.run(context.store(), queue, first, limit, record -> {
