@@ -82,10 +82,10 @@ public record LaneAdmin(AdminClient client) {
             throw AdminException.rejected(
                     "group " + lane + " is not a lane; 'pharos group describe " + lane + "' lists its lanes");
         }
-        if (settings.closed() != closed) {
-            broker.call(new CreateGroup(config.withAttributes(
-                    closed ? Map.of("+" + LaneSettings.CLOSED, "true") : Map.of("-" + LaneSettings.CLOSED, ""))));
-        }
+        Map<String, String> edit =
+                closed ? Map.of("+" + LaneSettings.CLOSED, "true") : Map.of("-" + LaneSettings.CLOSED, "");
+        // Also without an edit, because the broker refuses the request while an earlier change is unconfirmed.
+        broker.call(new CreateGroup(config.withAttributes(settings.closed() == closed ? Map.of() : edit)));
         if (!closed) {
             return isIn(State.OPEN, broker, lane) ? "open" : "opens when it has a running consumer";
         }
