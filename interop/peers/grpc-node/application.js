@@ -59,7 +59,7 @@ async function receive(consumer, handle, stop) {
 const commands = {
   async start(program, member, way) {
     const consumerGroup = member === "3" ? `${program}-lane` : program;
-        const options = { ...connection, consumerGroup, subscriptions: new Map([[program, "*"]]) };
+    const options = { ...connection, consumerGroup, subscriptions: new Map([[program, "*"]]) };
     const handle = handler(program, member);
     if (way === "GRPC_SIMPLE") {
       const consumer = new SimpleConsumer({ ...options, awaitDuration: 20_000 });

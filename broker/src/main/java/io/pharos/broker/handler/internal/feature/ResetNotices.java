@@ -41,7 +41,12 @@ record ResetNotices(Pulling pulling, Clients clients, Offsets offsets, Scheduler
     void reset(String group, String topic, Set<Integer> queueIds, Duration delay) {
         pulling.reset(group, topic, queueIds);
         rebalanceLater(group);
-        Scheduler.Cancellation unused = timer.schedule(delay, () -> notifyBlocked(group, topic, queueIds));
+        ConsumerGroup online = clients.group(group);
+        if (online != null) {
+            // A later member starts at the new offset, and the request would only suspend it, for up to 30 s.
+            Set<String> running = Set.copyOf(online.clientIds());
+            Scheduler.Cancellation unused = timer.schedule(delay, () -> notifyBlocked(group, topic, queueIds, running));
+        }
     }
 
     private void rebalanceLater(String group) {
@@ -49,7 +54,7 @@ record ResetNotices(Pulling pulling, Clients clients, Offsets offsets, Scheduler
     }
 
     /** A push consumer whose buffer is full does not pull, so no response can tell it of the reset. */
-    private void notifyBlocked(String group, String topic, Set<Integer> queueIds) {
+    private void notifyBlocked(String group, String topic, Set<Integer> queueIds, Set<String> clientIds) {
         SortedMap<MessageQueue, Long> pending = new TreeMap<>();
         queueIds.forEach(queueId -> offsets.findReset(group, topic, queueId)
                 .ifPresent(target -> pending.put(new MessageQueue(topic, broker, queueId), target)));
@@ -59,7 +64,8 @@ record ResetNotices(Pulling pulling, Clients clients, Offsets offsets, Scheduler
         }
         for (Member member : online.members()) {
             // Other languages expect other forms of the body.
-            if (member.membership().isPushed()
+            if (clientIds.contains(member.clientId())
+                    && member.membership().isPushed()
                     && !member.membership().isBroadcasting()
                     && member.language() == Language.JAVA
                     && member.subscriptions().containsKey(topic)) {
