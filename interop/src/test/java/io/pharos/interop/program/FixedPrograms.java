@@ -200,6 +200,24 @@ final class FixedPrograms {
                         .toList());
     }
 
+    /** Each notice of a reset would suspend the new member for 30 s. */
+    static Batch withAStartAfterResets() {
+        Step reset = new Step.Reset(Step.Tool.MQADMIN, Step.Target.LATEST);
+        return new Batch(
+                Topology.TWO_GROUPS,
+                List.of(Program.of(
+                        JAVA_5_5_0,
+                        Way.ORDERLY,
+                        LAST,
+                        new Start(1),
+                        new Send(2),
+                        SETTLE,
+                        Fault.KILL_CONSUMERS,
+                        reset,
+                        reset,
+                        reset)));
+    }
+
     static Batch throughAnElection() {
         List<Program> programs = new ArrayList<>(everyWayThrough(ELECT, JAVA_5_5_0));
         // Its pulls still wait at the former master.

@@ -26,6 +26,12 @@ class FixedProgramsTest {
         noPromiseIsBroken(FixedPrograms.withNewStores());
     }
 
+    @Test
+    @Tag(Tags.SOAK)
+    void aMemberThatStartsAfterResetsIsNotSuspended() {
+        noPromiseIsBroken(FixedPrograms.withAStartAfterResets());
+    }
+
     @ParameterizedTest(name = "{index}")
     @MethodSource("batches")
     void noPromiseIsBroken(Batch batch) {
