@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.remoting.BindFailed;
+import io.pharos.testkit.ManualClock;
+import io.pharos.testkit.ManualScheduler;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
@@ -202,12 +204,23 @@ class HttpEndpointTest {
     @Test
     void peerThatDoesNotReadItsResponseIsDisconnected() throws Exception {
         Info.builder().name("big_info").labelNames("text").register(registry).setLabelValues("x".repeat(16 << 20));
-        HttpEndpoint endpoint = start(Duration.ofSeconds(2));
+        Duration timeout = Duration.ofMinutes(1);
+        ManualScheduler timeouts = new ManualScheduler(new ManualClock());
+        HttpEndpoint endpoint = HttpEndpoint.start(
+                new HttpEndpoint.Setup("127.0.0.1", 0, KEYS, timeout),
+                registry,
+                () -> Check.Verdict.good("ok"),
+                () -> readiness,
+                timeouts,
+                Clock.system());
+        endpoints.add(endpoint);
         for (int i = 0; i < WORKERS; i++) {
             Socket socket = connect(endpoint);
             socket.getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));
             assertThat(socket.getInputStream().read()).isEqualTo('H');
         }
+
+        timeouts.advance(timeout);
 
         assertThat(get(endpoint, "/healthz").body()).isEqualTo("ok\n");
     }
