@@ -9,6 +9,8 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +35,7 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
         return check(broker, true);
     }
 
-    private static DrainPlan check(BrokerClient broker, boolean checksProtection) {
+    private static DrainPlan check(BrokerClient broker, boolean isForGood) {
         Map<String, TopicConfig> topics = broker.topics();
         RouteSnapshot routes = RouteSnapshot.read(broker, topics.keySet());
         if (routes.writable().value().isEmpty()) {
@@ -44,7 +46,8 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
         orphans(broker.ref(), topics, routes).ifPresent(problems::add);
         routes.writable().failures().forEach(failure -> warnings.add(failure.detail()));
         KeyValues config = broker.config();
-        if (checksProtection) {
+        if (isForGood) {
+            warnOfKeys(broker, warnings);
             List<BrokerClient> successors = topics.keySet().stream()
                     .filter(topic -> ResourceNames.isUserTopic(topic, broker.ref()))
                     .flatMap(topic -> routes.alternatives(topic).stream())
@@ -74,6 +77,18 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
                     + broker + " from any ORDER_TOPIC_CONFIG entry");
         }
         return new DrainPlan(broker.name(), problems, warnings);
+    }
+
+    private static void warnOfKeys(BrokerClient broker, List<String> warnings) {
+        List<String> keyed = broker.groups().values().stream()
+                .filter(group -> PopMode.of(group).maxInflight() == 1)
+                .map(GroupConfig::name)
+                .toList();
+        if (!keyed.isEmpty()) {
+            warnings.add(
+                    "groups with order per key: " + Examples.of(keyed, MAX_NAMED_TOPICS)
+                            + ". A key that moves to another broker does not wait for its older messages; pause their producers");
+        }
     }
 
     /** Describes the writable user topics that no other broker accepts. */
