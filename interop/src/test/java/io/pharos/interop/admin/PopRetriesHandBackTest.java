@@ -20,12 +20,13 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Apache RocketMQ 5.5.0 takes over a store that has a pending retry of a group that pops. */
+/** Apache RocketMQ 5.5.0 takes over a store that has a pending retry of a group that pops, and groups with keys and an open lane. */
 @Tag(Tags.INTEGRATION)
 class PopRetriesHandBackTest {
     private static final String GROUP = "billing";
@@ -47,6 +48,7 @@ class PopRetriesHandBackTest {
                 .with("maxIndexNum", "4000");
         Broker pharos = lab.broker(spec.as(Broker.Kind.PHAROS)).awaitRegistered(nameServer);
         leaveRetry(Roster.read(client).broker("a"));
+        leaveKeysAndALane(Roster.read(client).broker("a"), pharos);
 
         pharos.child().terminate();
 
@@ -60,6 +62,26 @@ class PopRetriesHandBackTest {
         apache.awaiting("a route").until(() -> nameServer.route("orders").body().contains(apache.address()));
         BrokerClient handedBack = Roster.read(client).broker("a");
         await().untilAsserted(() -> assertThat(pop(handedBack, "orders")).contains("failed once"));
+        for (String group : List.of("keyed", "canary")) {
+            await().untilAsserted(
+                            () -> assertThat(pop(handedBack, group, "events")).contains("a-first", "a-second"));
+        }
+    }
+
+    /** The group with keys has passed over a message, and the lane has finished none of its own. */
+    private static void leaveKeysAndALane(BrokerClient broker, Broker pharos) {
+        Fixtures.createTopic(broker, "events", 1);
+        broker.putGroup(GroupConfig.of("keyed").withAttributes(Map.of("key.max.inflight", "1")));
+        broker.putGroup(GroupConfig.of("stable"));
+        broker.putGroup(GroupConfig.of("canary").withAttributes(Map.of("lane.of", "stable", "lane.percent", "100")));
+        await().until(() ->
+                pop(broker, "canary", "events").isEmpty() && pharos.child().logged("lane opened") > 0);
+        List.of("a-first", "a-second", "b-first")
+                .forEach(body -> Fixtures.send(broker, "events", body, Map.of("__SHARDINGKEY", body.substring(0, 1))));
+        assertThat(pop(broker, "keyed", "events"))
+                .contains("a-first", "b-first")
+                .doesNotContain("a-second");
+        assertThat(pop(broker, "stable", "events")).isEmpty();
     }
 
     /** A pop of any topic moves the group's retries to the queues that pops read. */
@@ -77,8 +99,12 @@ class PopRetriesHandBackTest {
     }
 
     private static String pop(BrokerClient broker, String topic) {
+        return pop(broker, GROUP, topic);
+    }
+
+    private static String pop(BrokerClient broker, String group, String topic) {
         PopMessage request = new PopMessage(
-                GROUP, topic, -1, 32, 60_000, 0, System.currentTimeMillis(), true, null, null, false, null);
+                group, topic, -1, 32, 60_000, 0, System.currentTimeMillis(), true, null, null, false, null);
         return UTF_8.decode(broker.call(request, ResponseCode.PULL_NOT_FOUND, PopCodes.POLLING_TIMEOUT)
                         .body())
                 .toString();
