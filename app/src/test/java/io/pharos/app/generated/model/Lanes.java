@@ -1,5 +1,6 @@
 package io.pharos.app.generated.model;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,10 @@ public final class Lanes {
     private final Map<Stored, Claim> claims = new LinkedHashMap<>();
     private final SortedMap<String, Integer> percentages = new TreeMap<>();
     private final Set<Opening> openings = new HashSet<>();
+
+    /** When each message was last popped. */
+    private final Map<Stored, Long> poppedAt = new HashMap<>();
+
     private Boolean pops;
 
     private record Stored(Queue queue, long offset, Message message) {}
@@ -45,6 +50,19 @@ public final class Lanes {
     /** The first lane decides how all the groups consume. */
     public void use(boolean byPop) {
         pops = isInUse() ? pops : Boolean.valueOf(byPop);
+    }
+
+    public void popped(Queue queue, Delivery delivery, long now) {
+        poppedAt.put(new Stored(queue, delivery.offset(), delivery.message()), now);
+    }
+
+    /** The lowest offset that a lease may keep from expiring, because its invisible minute ends after a time. */
+    long mayKeepFrom(Queue queue, long time) {
+        return poppedAt.entrySet().stream()
+                .filter(pop -> pop.getKey().queue().equals(queue) && pop.getValue() + Model.minutes(1) > time)
+                .mapToLong(pop -> pop.getKey().offset())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     public boolean pops() {

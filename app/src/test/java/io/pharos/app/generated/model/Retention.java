@@ -31,7 +31,9 @@ public record Retention(Model model) {
     /** Checks and adopts a queue's first offset. The broker has checked it if a whole period has just passed. */
     public void observed(Queue queue, long first, int passedMinutes) {
         long period = retentionMillis(queue) / CHECKS_PER_RETENTION;
-        long min = Model.minutes(passedMinutes) >= period ? expiredAt(queue, model.now() - period) : queue.first();
+        long due = Model.minutes(passedMinutes) >= period ? expiredAt(queue, model.now() - period) : queue.first();
+        long leased = model.lanes().mayKeepFrom(queue, model.now() - period - retentionMillis(queue));
+        long min = queue.retained(Math.min(due, leased));
         long max = mayExpireBefore(queue);
         Rule.RETENTION.check(
                 first >= min && first <= max,

@@ -190,6 +190,10 @@ public final class LaneSteps {
         private int pop(World world) {
             RawPopConsumer consumer = new RawPopConsumer(world.wire(reader), reader, topic(), queue.broker());
             List<Delivery> deliveries = consumer.pop(queue.id(), max, 1);
+            deliveries.stream()
+                    .filter(delivery -> !delivery.isFromRetryTopic())
+                    .forEach(delivery ->
+                            world.model.lanes().popped(world.model.queue(queue), delivery, world.model.now()));
             for (int i = 0; i < deliveries.size(); i++) {
                 Delivery delivery = deliveries.get(i);
                 Rule.RECEIPT.check(
