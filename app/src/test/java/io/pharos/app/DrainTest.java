@@ -21,8 +21,10 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,6 +158,23 @@ class DrainTest {
         assertThat(settle(drain).blockers()).extracting(Blocker::kind).containsExactly(Kind.UNCHECKED);
         cluster.stopBroker("old");
         assertThat(drain.step().blockers()).extracting(Blocker::subject).containsExactly("old");
+    }
+
+    @Test
+    void undrainEndsARunningDrain() {
+        send(old, "orders", "unconsumed");
+        AtomicInteger steps = new AtomicInteger();
+
+        assertThatThrownBy(() -> drain(false).run(Duration.ofSeconds(30), status -> {
+                    if (steps.incrementAndGet() == 2) {
+                        cluster.ok("undrain old");
+                        cluster.ok("fence set old --reason drain -y");
+                    }
+                }))
+                .hasMessageContaining("somebody has let old accept writes again");
+
+        send(old, "orders", "accepted");
+        assertThat(cluster.ok("fence list")).hasLineCount(1);
     }
 
     @Test

@@ -55,6 +55,9 @@ public final class Drain {
 
     private @Nullable BrokerSnapshot previous;
 
+    /** Whether the last check has found that somebody has made the read-only broker writable. */
+    private boolean isUndone;
+
     /**
      * A snapshot with nothing pending, after which only handed-over messages have become due. Consumers need to reach
      * only its queue ends: Apache RocketMQ keeps delivering such duplicates, so the lag might never be zero.
@@ -103,7 +106,13 @@ public final class Drain {
     public DrainStatus run(Duration deadline, Consumer<DrainStatus> progress) throws InterruptedException {
         requireAllowed(DrainPlan.checkForGood(broker));
         boolean isRepeated = !Permissions.canWrite(broker.permission());
-        DrainStatus status = poll(this::step, DrainStatus::safeToStop, deadline, progress);
+        DrainStatus status = poll(this::step, last -> last.safeToStop() || isUndone, deadline, progress);
+        if (isUndone) {
+            // The last step may have overlapped with the undo.
+            stopWrite.liftDrainFences();
+            throw AdminException.rejected("the drain has ended, because somebody has let " + broker.name()
+                    + " accept writes again; do not stop that broker, or drain it again");
+        }
         if (status.safeToStop()) {
             retire(isRepeated);
         }
@@ -165,10 +174,15 @@ public final class Drain {
         BrokerSnapshot snapshot;
         RouteSnapshot routes;
         List<String> candidates;
+        isUndone = false;
         try {
             Roster members = members();
             followMaster(members);
             snapshot = BrokerSnapshot.read(broker);
+            isUndone = previous != null
+                    && previous.isReadOnly()
+                    && !snapshot.isReadOnly()
+                    && previous.runtime().bootMillis() == snapshot.runtime().bootMillis();
             routes = RouteSnapshot.read(broker, snapshot.topics().keySet());
             candidates = snapshot.isReadOnly() ? stopWrite.writableCandidates(members, snapshot) : List.of();
             blockers.addAll(findBlockers(members, snapshot, routes, warnings));
@@ -183,7 +197,7 @@ public final class Drain {
         Optional<String> orphans = DrainPlan.orphans(broker.ref(), snapshot.topics(), routes);
         orphans.ifPresent(warnings::add);
         // A restarted name server may know only this broker yet. Stopping writes then would fail every send.
-        if (act && (orphans.isEmpty() || options.force())) {
+        if (act && !isUndone && (orphans.isEmpty() || options.force())) {
             // Apache RocketMQ rejects send-backs while it is read-only, so its permission changes last.
             if (!snapshot.isReadOnly() && (snapshot.runtime().supportsDrain() || blockers.isEmpty())) {
                 attempt(broker.name(), stopWrite::stopAtBroker, blockers);
@@ -194,7 +208,7 @@ public final class Drain {
                 attempt(address, () -> stopWrite.stopAtNameServer(address, open.contains(address)), blockers);
             }
         }
-        if (act && options.handover()) {
+        if (act && !isUndone && options.handover()) {
             warnings.addAll(
                     handover.run(snapshot, routes, producers.remainingQuiet().isEmpty()));
         }

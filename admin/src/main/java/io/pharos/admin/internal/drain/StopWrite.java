@@ -85,6 +85,15 @@ public final class StopWrite {
         }
     }
 
+    /** Leaves the fences that operators have set. */
+    void liftDrainFences() {
+        for (String address : client.nameServers()) {
+            if (fences.fencesOf(address).orElse(List.of()).stream().anyMatch(fence -> fence.isOfDrain(broker.name()))) {
+                client.call(address, new AddWritePermission(broker.name()));
+            }
+        }
+    }
+
     /** Undoes a drain. Read-only topics and fences on single topics stay as they are. */
     public List<Outcome> resume(Roster roster) {
         if (roster.find(broker.name())
