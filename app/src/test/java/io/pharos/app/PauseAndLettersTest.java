@@ -98,11 +98,13 @@ class PauseAndLettersTest {
     }
 
     @Test
-    void pauseAndResumeNameTheLanesThatTheyLeaveOut() {
+    void pauseCoversLanesAndResumeKeepsTheirOwnPause() {
         cluster.ok("group create stable");
         cluster.ok("group create canary --attribute lane.of=stable --attribute lane.percent=5");
 
-        assertThat(cluster.ok("group pause stable")).contains("lanes that are not paused: canary");
+        cluster.ok("group pause stable");
+        assertThat(cluster.ok("group list")).contains("Group canary is paused.");
+        assertThat(cluster.fails("group resume canary")).contains("pharos group resume stable");
         cluster.ok("group pause canary");
         assertThat(cluster.ok("group resume stable")).contains("lanes that are still paused: canary");
         cluster.ok("group resume canary");

@@ -88,7 +88,7 @@ final class Canary {
         }
     }
 
-    /** After this, an operator's reset or pause of the group concerns all messages. */
+    /** After this, an operator's reset of the group concerns all messages. */
     void close() {
         if (!isClosed) {
             isClosed = true;

@@ -222,7 +222,6 @@ final class ProgramRun {
     }
 
     private void pause() {
-        canary.close();
         cluster.mustRun("group pause " + name);
         int next = traffic.end().number();
         history.add("the group is paused", model -> model.paused(next));

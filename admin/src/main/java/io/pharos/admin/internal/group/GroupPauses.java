@@ -47,23 +47,27 @@ public record GroupPauses(AdminClient client) {
                         tables,
                         (broker, groups) -> Step.of(
                                         () -> store(broker, groups.getOrDefault(group, GroupConfig.of(group)), paused)
-                                                + otherLanes(groups, group, paused))
+                                                + (paused ? "" : stillPaused(groups, group)))
                                 .verifiedBy(() ->
                                         GroupPause.isPaused(broker.groups().get(group)) == paused))
                 .changing(Subject.Type.GROUP.of(group)));
     }
 
-    /** Names the lanes of a group that are not in its new state. */
-    private static String otherLanes(Map<String, GroupConfig> groups, String base, boolean paused) {
+    /** What stays paused after a group is resumed. */
+    private static String stillPaused(Map<String, GroupConfig> groups, String resumed) {
+        String base = groups.getOrDefault(resumed, GroupConfig.of(resumed))
+                .attributes()
+                .get(LaneSettings.OF);
+        if (base != null && GroupPause.isPaused(groups.get(base))) {
+            throw AdminException.rejected(
+                    "the lane has no pause of its own now, but its base group has; " + remedy(base));
+        }
         List<String> lanes = groups.values().stream()
-                .filter(lane ->
-                        base.equals(lane.attributes().get(LaneSettings.OF)) && GroupPause.isPaused(lane) != paused)
+                .filter(lane -> resumed.equals(lane.attributes().get(LaneSettings.OF)) && GroupPause.isPaused(lane))
                 .map(GroupConfig::name)
                 .sorted()
                 .toList();
-        return lanes.isEmpty()
-                ? ""
-                : "; lanes that are " + (paused ? "not" : "still") + " paused: " + String.join(", ", lanes);
+        return lanes.isEmpty() ? "" : "; lanes that are still paused: " + String.join(", ", lanes);
     }
 
     private static String store(BrokerClient broker, GroupConfig before, boolean paused) {

@@ -44,7 +44,7 @@ public record GroupState(
                 .map(GroupConfig::name)
                 .collect(Collectors.toSet());
         Set<String> paused = groups.stream()
-                .filter(group -> GroupPause.isPaused(configs.get(group)))
+                .filter(group -> GroupPause.appliesTo(group, configs::get))
                 .collect(Collectors.toSet());
         return new GroupState(groups, broker.onlineGroups(groups), offsets, liteParents, ordered, paused);
     }

@@ -63,7 +63,7 @@ public record SlaveReads(
         return state.appliedTo(store.log().confirmed()).handle((applied, failure) -> {
             if (failure == null
                     && generation.equals(positions.generation(pull.topic()))
-                    && !GroupPause.isPaused(groups.find(pull.consumerGroup()))) {
+                    && !GroupPause.appliesTo(pull.consumerGroup(), groups::find)) {
                 return reply;
             }
             Optional.ofNullable(reply.lent()).ifPresent(LentBody::release);

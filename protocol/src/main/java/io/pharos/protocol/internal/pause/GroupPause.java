@@ -1,8 +1,10 @@
 package io.pharos.protocol.internal.pause;
 
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.lane.LaneSettings;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The attribute of a consumer group whose consumers get no messages. */
@@ -17,6 +19,13 @@ public final class GroupPause {
     /** False for null, which is a group that does not exist. */
     public static boolean isPaused(@Nullable GroupConfig group) {
         return group != null && "true".equals(group.attributes().get(ATTRIBUTE));
+    }
+
+    /** Whether a group gets no messages: it is paused, or it is a lane of a paused group. */
+    public static boolean appliesTo(String group, Function<String, @Nullable GroupConfig> groups) {
+        GroupConfig own = groups.apply(group);
+        String base = own == null ? null : own.attributes().get(LaneSettings.OF);
+        return isPaused(own) || (base != null && isPaused(groups.apply(base)));
     }
 
     /** A copy of some attributes, with or without the pause. */

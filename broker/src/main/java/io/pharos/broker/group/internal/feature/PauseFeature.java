@@ -27,14 +27,14 @@ public final class PauseFeature implements Feature {
 
     @Override
     public void contribute(Contributions broker) {
-        broker.extend(PausedGroups.class, group -> GroupPause.isPaused(groups.find(group)));
+        broker.extend(PausedGroups.class, group -> GroupPause.appliesTo(group, groups::find));
         broker.extend(GroupCheck.class, this::check);
         broker.metrics(metrics -> metrics.gauges(
                 "pharos_group_paused",
                 "1 for each paused consumer group.",
                 List.of("consumer_group"),
                 all -> groups.all().values().stream()
-                        .filter(GroupPause::isPaused)
+                        .filter(group -> GroupPause.appliesTo(group.name(), groups::find))
                         .forEach(group -> all.call(1, group.name()))));
     }
 

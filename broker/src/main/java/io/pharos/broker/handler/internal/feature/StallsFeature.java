@@ -90,7 +90,7 @@ public final class StallsFeature implements Feature {
     }
 
     private boolean isPaused(String group) {
-        return GroupPause.isPaused(repairs.groups().find(group));
+        return GroupPause.appliesTo(group, repairs.groups()::find);
     }
 
     private void scan() {
