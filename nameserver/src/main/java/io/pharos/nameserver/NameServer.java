@@ -125,7 +125,8 @@ public final class NameServer implements AutoCloseable {
         NameServerAccess access = NameServerAccess.of(config, metrics, clock, fenceLoop);
         OperatorCheck operators = access.operatorCheck(config, client, routes);
         peers = PeerSetup.of(config, client, access.peerCredential(), fences, routes, clock, fenceLoop);
-        roster = RosterSetup.open(directory.path(), kv, routes, peers, metrics, clock, fenceLoop);
+        roster = RosterSetup.open(directory.path(), kv, fences, routes, metrics, clock, fenceLoop);
+        peers.share(roster.store());
         AddressAliases aliases = new AddressAliases(networks(), kv);
         watch = WatchSetup.start(config, routes, aliases, clock, timer);
         connections = new OpenConnections(routes::connectionClosed, routes::connectionLost);

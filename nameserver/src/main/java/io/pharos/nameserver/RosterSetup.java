@@ -3,11 +3,14 @@ package io.pharos.nameserver;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
-import io.pharos.nameserver.fellow.Fellows;
+import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.internal.Membership;
 import io.pharos.nameserver.internal.RosterStore;
 import io.pharos.nameserver.kv.KvStore;
+import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
+import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Connects the roster to the data directory, the peers and the metrics. */
+/** Connects the roster to the data directory, the fences and the metrics. */
 record RosterSetup(RosterStore store, Membership membership, KvStore kv) {
     /** A burst of registrations costs one write. */
     private static final Duration SAVE_PERIOD = Duration.ofMillis(200);
@@ -27,15 +30,14 @@ record RosterSetup(RosterStore store, Membership membership, KvStore kv) {
     static RosterSetup open(
             Path directory,
             KvStore kv,
+            FenceStore fences,
             Routes routes,
-            Fellows peers,
             NameServerMetrics metrics,
             Clock clock,
             Scheduler disk)
             throws IOException {
         RosterStore store = RosterStore.open(directory, FileOps.system(), clock);
-        Membership membership = new Membership(store, routes, clock);
-        peers.share(store);
+        Membership membership = new Membership(store, routes, clock, (name, next) -> moveFences(fences, name, next));
         routes.useRoster(name -> store.find(name)
                 .filter(group -> group.state() == RosterEntry.State.MEMBER)
                 .isPresent());
@@ -68,6 +70,21 @@ record RosterSetup(RosterStore store, Membership membership, KvStore kv) {
             setup.save();
         });
         return setup;
+    }
+
+    /** After a failure, the next registration moves the rest. */
+    private static void moveFences(FenceStore fences, String name, BrokerIdentity next) {
+        try {
+            for (Decision fence : fences.inForce()) {
+                if (fence.key().brokerName().equals(name)) {
+                    FenceKey moved = new FenceKey(fence.key().topic(), next.cluster(), next.brokerName());
+                    fences.stop(moved, fence.by(), fence.reason(), fence.expiresAtMillis());
+                    fences.allow(List.of(fence.key()), fence.by(), "the group has a new name");
+                }
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the fences cannot be stored; check the disk", failure);
+        }
     }
 
     void save() {

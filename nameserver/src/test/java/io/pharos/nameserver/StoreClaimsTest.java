@@ -2,6 +2,9 @@ package io.pharos.nameserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.ListFences;
+import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
@@ -114,6 +117,18 @@ class StoreClaimsTest {
         master("a", "a:1", FIRST);
         rig.call(new ChangeBrokerRoster("a", State.OUTDATED, null));
         assertThat(master("b", "a:1", FIRST).remark()).contains("pharos undrain b");
+    }
+
+    @Test
+    void fenceFollowsARename() throws Exception {
+        master("a", "a:1", FIRST);
+        rig.call(new SetFence(null, "a", null, "disk swap", null));
+
+        master("b", "a:1", FIRST);
+
+        assertThat(DecisionList.decode(rig.call(new ListFences()).body()).decisions())
+                .extracting(fence -> fence.key().brokerName() + ": " + fence.reason())
+                .containsExactly("b: disk swap");
     }
 
     @Test

@@ -136,7 +136,8 @@ public final class NameServerRequestTable {
             LogLimiter logLimiter,
             BooleanSupplier lacksQuorum,
             OperatorCheck check) {
-        Membership membership = new Membership(RosterStore.inMemory(Clock.system()), subjects.routes(), Clock.system());
+        Membership membership = new Membership(
+                RosterStore.inMemory(Clock.system()), subjects.routes(), Clock.system(), (name, next) -> {});
         Internals internals = new Internals(
                 new Health(lacksQuorum, List::of, Map::of),
                 check,

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,12 +53,12 @@ public final class Membership {
     /** Keeps an eviction from finding a new store in the routes before the roster has recorded it. */
     private final ReadWriteLock admission = new ReentrantReadWriteLock();
 
-    public Membership(RosterStore roster, Routes routes, Clock clock) {
+    public Membership(RosterStore roster, Routes routes, Clock clock, BiConsumer<String, BrokerIdentity> beforeRename) {
         this.roster = roster;
         this.routes = routes;
         this.clock = clock;
         duplicates = new DuplicateBrokers(clock);
-        renames = new Renames(roster, routes, clock, this::unregister);
+        renames = new Renames(roster, routes, clock, this::unregister, beforeRename);
         outdatedGroups = new OutdatedGroups(clock);
     }
 

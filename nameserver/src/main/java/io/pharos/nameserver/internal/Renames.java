@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ final class Renames {
     private final Routes routes;
     private final Clock clock;
     private final Consumer<Group> unregister;
+    private final BiConsumer<String, BrokerIdentity> beforeRename;
 
     /** Those of the registered brokers, by address. */
     private final Map<String, Connection> connections = new HashMap<>();
@@ -53,7 +55,13 @@ final class Renames {
         }
     }
 
-    Renames(RosterStore roster, Routes routes, Clock clock, Consumer<Group> unregister) {
+    Renames(
+            RosterStore roster,
+            Routes routes,
+            Clock clock,
+            Consumer<Group> unregister,
+            BiConsumer<String, BrokerIdentity> beforeRename) {
+        this.beforeRename = beforeRename;
         this.roster = roster;
         this.routes = routes;
         this.clock = clock;
@@ -81,6 +89,7 @@ final class Renames {
         }
         if (holder != null && isNameFree) {
             applicant.requireOwner().accept(holder.name());
+            beforeRename.accept(holder.name(), broker);
             roster.rename(holder.name(), broker);
             LOG.info(
                     "broker group renamed from=[{}] to=[{}]",
