@@ -78,7 +78,7 @@ class AccessCommandsTest {
                         .stripIndent()
                         .strip()
                         .replace("/etc/pharos", directory.toString())
-                        .replaceAll(" (\\w+\\.json)", " " + directory + "/$1"))
+                        .replaceAll(" ([\\w-]+\\.json)", " " + directory + "/$1"))
                 .toList();
     }
 
@@ -134,6 +134,10 @@ class AccessCommandsTest {
         assertThat(Files.readString(directory.resolve("a/commitlog/00000000000000000000"), StandardCharsets.ISO_8859_1)
                         .contains("ADMIN-SECRET"))
                 .isFalse();
+
+        run(blocks("users.md", "### Recover a lost").get(0));
+        cluster.ok("user list" + as("new-admin"));
+        assertThat(cluster.fails("user list" + as("admin"))).contains("signature");
     }
 
     @Test

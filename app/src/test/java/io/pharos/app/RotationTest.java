@@ -147,20 +147,30 @@ class RotationTest {
                             accepts(server, "NEW-SECRET") && accepts(server, "OLD-SECRET") == file.contains("OLD"));
                 }
             }
-            for (String settings : steps("The user key", "properties", 3)) {
-                for (int machine = 1; machine <= 3; machine++) {
-                    rig.stop(machine);
-                    send(producer);
-                    start(machine, settings);
-                }
-                await().until(() -> Stream.of(1, 2, 3).allMatch(this::needsNoOtherKey));
-            }
+            rotateUserKey(producer);
             rig.awaitMessagesEverywhere(sent);
             assertThat(rig.readiness(1)).isEqualTo(200);
             assertThat(rig.info(1, "pharosUnreadableSecrets")).isEqualTo("0");
 
             slaveWithAnotherSecretIsNotCalledDown();
             slaveWithTheOldKeyIsNotElected();
+        }
+    }
+
+    private void rotateUserKey(Producer producer) throws Exception {
+        List<String> commands = steps("The user key", "sh", 3);
+        shell(commands.get(0));
+        send(producer);
+        shell(commands.get(1));
+        await().until(() -> !Stream.of(1, 2, 3).allMatch(this::needsNoOtherKey));
+        await().until(() -> Stream.of(1, 2, 3).allMatch(this::needsNoOtherKey));
+        send(producer);
+        shell(commands.get(2));
+        // A replica keeps the old key in its memory, so only a restart shows that nothing needs it.
+        for (int machine = 1; machine <= 3; machine++) {
+            rig.stop(machine);
+            send(producer);
+            start(machine, "");
         }
     }
 
@@ -318,7 +328,7 @@ class RotationTest {
         int slave = rig.awaitHealthy() % 3 + 1;
         rig.stop(slave);
         rig.signWith(new Credential("servers", "NEW-SECRET"));
-        start(slave, "");
+        start(slave, "userKeyFile=" + directory.resolve("users-1.key"));
 
         assertThat(rig.readiness(slave)).isEqualTo(503);
         rig.awaitOutput(

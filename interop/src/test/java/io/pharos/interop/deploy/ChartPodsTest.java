@@ -127,6 +127,7 @@ class ChartPodsTest {
         assertThat(before.exec(PHAROS, "storage", "status", "--timeout=30s").succeed())
                 .contains("file:///var/lib/pharos/tier/broker-a");
         assertConsoleServes(first, before);
+        rotateServerSecret(before);
 
         List<Node> next = render("--set=replicas=1,image.tag=2");
         kubelet.runJob(next, "pharos-scale-in").succeed();
@@ -137,6 +138,27 @@ class ChartPodsTest {
         assertThat(after.exec(PHAROS, "consume", "orders", "--count=1", "--idle=1m", "--timeout=30s")
                         .succeed())
                 .contains("hello");
+    }
+
+    /** Changes the mounted Secret, as the kubelet does. */
+    private static void rotateServerSecret(Pod broker) throws IOException {
+        String secret = "the-new-secret-of-the-servers";
+        Files.writeString(broker.directory.resolve("auth/server-secret.other"), secret);
+        broker.exec(
+                        "bash",
+                        "-c",
+                        "umask 077; echo \"$0\" >/tmp/new.json",
+                        "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"" + secret + "\"}]}")
+                .succeed();
+        await().atMost(Kubelet.TIMEOUT)
+                .untilAsserted(() -> broker.exec(
+                                LAUNCHER,
+                                "user",
+                                "list",
+                                "--credentials=/tmp/new.json",
+                                "--tls-insecure",
+                                "--timeout=30s")
+                        .succeed());
     }
 
     /** Argo CD runs the pre-upgrade hook before each sync. The first sync may install servers that cannot start. */

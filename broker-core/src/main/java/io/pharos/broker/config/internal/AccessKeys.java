@@ -50,8 +50,10 @@ public final class AccessKeys {
             "userKeyFile",
             "",
             "File with the key that encrypts users' secrets in the store; the same on all replicas.");
-    public static final ConfigKey<String> OTHER_KEY_FILE =
-            path("otherUserKeyFile", "", "File with a second key, which only decrypts, while userKeyFile is rotated.");
+    public static final ConfigKey<String> OTHER_KEY_FILE = path(
+            "otherUserKeyFile",
+            "",
+            "File with a second key, which only decrypts, while userKeyFile is rotated. By default, that file's name plus .other.");
     public static final ConfigKey<String> UNAUTHENTICATED = text(
             "authenticationWhitelist", "", Use.PLACE, "Request codes that need no signature, separated by commas.");
     public static final ConfigKey<String> UNAUTHORIZED =

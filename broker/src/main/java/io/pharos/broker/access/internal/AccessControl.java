@@ -121,6 +121,7 @@ public final class AccessControl implements AccessGuard {
         if (plainFiles != null && plainFiles.reload()) {
             accounts.setPlain(plainFiles.current().users());
         }
+        accounts.reloadKeys();
         grants.changed();
     }
 

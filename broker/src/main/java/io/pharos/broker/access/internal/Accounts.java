@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Accounts {
     private final Supplier<Credentials> credentials;
-    private final @Nullable SecretCipher keyFile;
+    private final UserKeyFiles keys;
     private final UserTable table;
 
     /** They can sign from the start, and are stored once the group accepts changes. */
@@ -41,13 +41,8 @@ final class Accounts {
     Accounts(Settings config, Supplier<Credentials> credentials, List<UserDetails> migrated, Runnable onChange)
             throws IOException {
         this.credentials = credentials;
-        SecretCipher current = cipherOf(config, AccessKeys.KEY_FILE);
-        SecretCipher second = cipherOf(config, AccessKeys.OTHER_KEY_FILE);
-        if (current == null && second != null) {
-            throw new IOException("otherUserKeyFile only decrypts; name the key that encrypts in userKeyFile");
-        }
-        keyFile = current == null ? null : current.alsoReading(second);
-        table = new UserTable(keyFile, onChange);
+        keys = new UserKeyFiles(config);
+        table = new UserTable(keys.cipher(), onChange);
         SecretKeys.Pair first = AccessKeys.authenticates(config) ? AccessKeys.firstUser(config) : null;
         if (first != null) {
             configure(
@@ -57,15 +52,23 @@ final class Accounts {
         migrated.forEach(user -> configure(user, AccessKeys.MIGRATE));
     }
 
-    private static @Nullable SecretCipher cipherOf(Settings config, ConfigKey<String> key) throws IOException {
-        return config.get(key).isEmpty() ? null : SecretCipher.ofFile(key.name(), config.place(key));
+    /** The number of users whose secrets are not yet encrypted with the key in {@code userKeyFile}. */
+    int countWithOtherKey() {
+        return keys.isSwitching() ? table.rows().size() : table.withOtherKey().size();
+    }
+
+    /** Blocks. */
+    void reloadKeys() {
+        if (keys.reload()) {
+            table.useKeys(keys.cipher());
+        }
     }
 
     private void configure(UserDetails details, ConfigKey<?> source) {
         StoredUser user = newUser(
                         details.user(), Objects.requireNonNull(details.user().password()))
                 .plus(details.entries());
-        configured.putIfAbsent(user.name(), new UserTable.Row(user, user.toAccount(source.name(), keyFile), false));
+        configured.putIfAbsent(user.name(), new UserTable.Row(user, user.toAccount(source.name(), keyFile()), false));
     }
 
     /** Keeps the configured users from signing and from being stored, for a reason; null ends that. */
@@ -93,7 +96,7 @@ final class Accounts {
         Stream.concat(disabled, users.stream())
                 .forEach(user -> rows.put(
                         user.name(),
-                        new UserTable.Row(user, user.toAccount(AccessKeys.FIRST_USER.name(), keyFile), false)));
+                        new UserTable.Row(user, user.toAccount(AccessKeys.FIRST_USER.name(), keyFile()), false)));
         fromCluster = rows;
         withheld = null;
     }
@@ -124,12 +127,12 @@ final class Accounts {
     }
 
     StoredSecret seal(String user, String secret) {
-        return StoredSecret.of(user, secret, keyFile);
+        return StoredSecret.of(user, secret, keyFile());
     }
 
     @Nullable
     SecretCipher keyFile() {
-        return keyFile;
+        return keys.cipher();
     }
 
     UserTable table() {

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -28,27 +31,50 @@ final class SecretCipher {
 
     private final String name;
     private final SecretKeySpec key;
-    private final @Nullable SecretCipher other;
+
+    /** They only decrypt. */
+    private final Set<SecretKeySpec> others;
+
     private final SecureRandom random = new SecureRandom();
 
     SecretCipher(Credential source) {
-        this(source.accessKey(), new SecretKeySpec(source.deriveKey("pharos user secrets"), "AES"), null);
+        this(source.accessKey(), new SecretKeySpec(source.deriveKey("pharos user secrets"), "AES"), Set.of());
     }
 
-    private SecretCipher(String name, SecretKeySpec key, @Nullable SecretCipher other) {
+    private SecretCipher(String name, SecretKeySpec key, Set<SecretKeySpec> others) {
         this.name = name;
         this.key = key;
-        this.other = other;
+        this.others = others;
     }
 
-    /** A cipher that also decrypts with a second key, during a rotation. */
+    /** A cipher that also decrypts with the keys of a second one, during a rotation. */
     SecretCipher alsoReading(@Nullable SecretCipher second) {
-        return new SecretCipher(name, key, second);
+        if (second == null) {
+            return this;
+        }
+        Set<SecretKeySpec> all = new HashSet<>(others);
+        all.add(second.key);
+        all.addAll(second.others);
+        all.remove(key);
+        return new SecretCipher(name, key, all);
     }
 
-    /** Whether only the second key decrypts a text. */
+    /** Whether it decrypts what another one encrypts. */
+    boolean reads(SecretCipher writer) {
+        return key.equals(writer.key) || others.contains(writer.key);
+    }
+
+    boolean encryptsLike(SecretCipher second) {
+        return key.equals(second.key);
+    }
+
+    boolean hasKeysOf(SecretCipher second) {
+        return key.equals(second.key) && others.equals(second.others);
+    }
+
+    /** Whether only another key decrypts a text. */
     boolean needsOtherKey(String user, String text) {
-        return other != null && other.decrypt(user, text) != null && decryptWithOwnKey(user, text) == null;
+        return !others.isEmpty() && decryptWith(key, user, text) == null && decrypt(user, text) != null;
     }
 
     /** Reads a key file. The exception names the file and the remedy. */
@@ -81,7 +107,7 @@ final class SecretCipher {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
         try {
-            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, nonce, user).doFinal(secret.getBytes(UTF_8));
+            byte[] encrypted = cipher(key, Cipher.ENCRYPT_MODE, nonce, user).doFinal(secret.getBytes(UTF_8));
             return Base64.getEncoder()
                     .encodeToString(ByteBuffer.allocate(NONCE_BYTES + encrypted.length)
                             .put(nonce)
@@ -95,18 +121,21 @@ final class SecretCipher {
     /** Returns null if the text was encrypted with another key, or for another user. */
     @Nullable
     String decrypt(String user, String text) {
-        String secret = decryptWithOwnKey(user, text);
-        return secret != null || other == null ? secret : other.decrypt(user, text);
+        return Stream.concat(Stream.of(key), others.stream())
+                .flatMap(each -> Stream.ofNullable(decryptWith(each, user, text)))
+                .findFirst()
+                .orElse(null);
     }
 
-    private @Nullable String decryptWithOwnKey(String user, String text) {
+    private static @Nullable String decryptWith(SecretKeySpec key, String user, String text) {
         try {
             byte[] bytes = Base64.getDecoder().decode(text);
             if (bytes.length < NONCE_BYTES + TAG_BITS / Byte.SIZE) {
                 return null;
             }
             return new String(
-                    cipher(Cipher.DECRYPT_MODE, bytes, user).doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES),
+                    cipher(key, Cipher.DECRYPT_MODE, bytes, user)
+                            .doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES),
                     UTF_8);
         } catch (GeneralSecurityException | IllegalArgumentException otherKey) {
             return null;
@@ -119,7 +148,8 @@ final class SecretCipher {
         return name + ":" + HexFormat.of().formatHex(derived, 0, CHECK_BYTES);
     }
 
-    private Cipher cipher(int mode, byte[] nonce, String user) throws GeneralSecurityException {
+    private static Cipher cipher(SecretKeySpec key, int mode, byte[] nonce, String user)
+            throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce, 0, NONCE_BYTES));
         cipher.updateAAD(user.getBytes(UTF_8));

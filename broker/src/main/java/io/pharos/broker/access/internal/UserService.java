@@ -135,7 +135,7 @@ public final class UserService {
         metrics.gauge(
                 "pharos_users_with_other_key",
                 "Stored users whose secrets only otherUserKeyFile decrypts.",
-                () -> access.accounts.table().withOtherKey().size());
+                access.accounts::countWithOtherKey);
         metrics.gauge(
                 "pharos_access_enforced",
                 "1 while requests without a valid signature are denied.",

@@ -31,7 +31,7 @@ final class UserTable implements EncodedComponent {
     private static final int PUT = 1;
     private static final int DELETE = 2;
 
-    private final @Nullable SecretCipher keyFile;
+    private @Nullable SecretCipher keyFile;
     private final Runnable onChange;
     private volatile Map<String, Row> rows = new ConcurrentHashMap<>();
     private final AtomicLong retainedBytes = new AtomicLong();
@@ -102,7 +102,7 @@ final class UserTable implements EncodedComponent {
     }
 
     @Override
-    public void apply(ByteBuffer change, long offset) {
+    public synchronized void apply(ByteBuffer change, long offset) {
         Decoder in = new Decoder(change);
         Row old = in.kind("user", PUT, DELETE) == PUT ? add(StoredUser.read(in), rows) : remove(in.utf(), in);
         retainedBytes.addAndGet(old == null ? 0 : -old.user.retainedBytes());
@@ -118,12 +118,19 @@ final class UserTable implements EncodedComponent {
 
     private @Nullable Row add(StoredUser user, Map<String, Row> to) {
         retainedBytes.addAndGet(user.retainedBytes());
-        return to.put(
-                user.name(),
-                new Row(
-                        user,
-                        user.toAccount(UserDetails.STORED, keyFile),
-                        !user.withCurrentKey(keyFile).equals(user)));
+        return to.put(user.name(), rowOf(user));
+    }
+
+    private Row rowOf(StoredUser user) {
+        return new Row(
+                user,
+                user.toAccount(UserDetails.STORED, keyFile),
+                !user.withCurrentKey(keyFile).equals(user));
+    }
+
+    synchronized void useKeys(@Nullable SecretCipher keys) {
+        keyFile = keys;
+        rows.replaceAll((name, row) -> rowOf(row.user));
     }
 
     @Override
@@ -132,7 +139,7 @@ final class UserTable implements EncodedComponent {
     }
 
     @Override
-    public void load(@Nullable Decoder in) {
+    public synchronized void load(@Nullable Decoder in) {
         Map<String, Row> restored = new ConcurrentHashMap<>();
         retainedBytes.set(0);
         for (StoredUser user : in == null ? List.<StoredUser>of() : in.list(() -> StoredUser.read(in))) {
