@@ -5,9 +5,12 @@ import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.base.Clock;
 import io.pharos.console.internal.Console;
 import io.pharos.console.internal.ConsoleConfig;
+import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.remoting.internal.TlsFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -42,6 +45,12 @@ final class ConsoleCommand extends ClientCommand {
             description = "A DNS name under which browsers reach the console. Requires --users. Repeatable.")
     private Set<String> hostNames = new TreeSet<>();
 
+    @Option(names = "--https-cert", paramLabel = "FILE", description = "Serves HTTPS with this PEM certificate chain.")
+    private @Nullable Path httpsCertificate;
+
+    @Option(names = "--https-key", paramLabel = "FILE", description = "The private key of --https-cert.")
+    private @Nullable Path httpsKey;
+
     @Override
     protected int run() throws IOException, InterruptedException {
         for (String name : hostNames) {
@@ -49,13 +58,21 @@ final class ConsoleCommand extends ClientCommand {
                 throw usage("--host [" + name + "] must be a DNS name, without scheme or port");
             }
         }
+        if (Objects.isNull(httpsCertificate) != Objects.isNull(httpsKey)) {
+            throw usage("give both --https-cert and --https-key");
+        }
+        if (users != null) {
+            // Only the console of standalone waits for its first user.
+            UsersFile unused = UsersFile.open(users);
+        }
         AdminConfig cluster = connection();
         ConsoleConfig config = new ConsoleConfig(
                 cluster,
                 ConsoleAddress.parse("--listen", listen, commandLine()),
                 users,
                 hostNames,
-                ConsoleConfig.DEFAULT_PROBE_TIMEOUT);
+                ConsoleConfig.DEFAULT_PROBE_TIMEOUT,
+                httpsKey == null ? null : new TlsFiles.Source(httpsCertificate, httpsKey, null, null));
         try (Console console = Console.bind(config, Clock.system())) {
             console.start();
             if (users == null

@@ -10,6 +10,7 @@ import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,12 @@ final class StandaloneConsole {
             Console bound =
                     bindOrFallBack(cluster, address(cluster.nameServers().get(0), line), line);
             console = bound;
+            if (users != null && Files.notExists(users)) {
+                line.getErr()
+                        .println(
+                                "pharos: warning: nobody can log in to the console until you run 'pharos console add-user NAME --users "
+                                        + users + "'");
+            }
             new Thread(() -> serve(bound, line), "console-start").start();
             return Optional.of(bound.url());
         } catch (IOException failure) {

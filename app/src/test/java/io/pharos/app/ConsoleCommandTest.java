@@ -2,10 +2,20 @@ package io.pharos.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.internal.cli.Environment;
+import io.pharos.base.Clock;
+import io.pharos.console.internal.Console;
+import io.pharos.console.internal.ConsoleConfig;
+import io.pharos.remoting.internal.TlsFiles;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testkit.TestCertificate;
 import io.pharos.testkit.TestPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -13,6 +23,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -22,7 +33,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,11 +74,47 @@ class ConsoleCommandTest {
         }
     }
 
+    @Test
+    void httpsFollowsItsCertificateFiles() throws Exception {
+        TestCertificate own = TestCertificate.create(directory, "localhost");
+        ConsoleConfig config = new ConsoleConfig(
+                new AdminConfig(List.of("127.0.0.1:" + TestPorts.reserve()), TIMEOUT, null, null),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                null,
+                Set.of(),
+                TIMEOUT,
+                new TlsFiles.Source(own.certificate(), own.key(), null, null));
+        try (Console console = Console.bind(config, Clock.system())) {
+            console.start();
+            assertThat(statusTrusting(own.certificate(), console)).isEqualTo(200);
+            Path old = Files.copy(own.certificate(), directory.resolve("old.pem"));
+
+            TestCertificate.create(directory, "localhost");
+
+            assertThat(statusTrusting(own.certificate(), console)).isEqualTo(200);
+            assertThatThrownBy(() -> statusTrusting(old, console)).isInstanceOf(SSLException.class);
+        }
+    }
+
+    private static int statusTrusting(Path certificate, Console console) throws IOException {
+        JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(certificate.toFile())
+                .build();
+        HttpsURLConnection page = (HttpsURLConnection) URI.create(console.url().replace("127.0.0.1", "localhost"))
+                .toURL()
+                .openConnection();
+        page.setSSLSocketFactory(tls.context().getSocketFactory());
+        return page.getResponseCode();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "console --listen 0.0.0.0:0, 1, requires a login",
         "console --listen 0 --users missing, 1, users file missing: it does not exist",
         "console --listen 99999, 2, must be PORT or ADDRESS:PORT",
+        "console --https-key missing, 2, give both",
+        "console --listen 0 --https-cert missing --https-key missing, 1, the certificate for HTTPS cannot be used",
         "console --host http://a, 2, must be a DNS name",
         "console add-user ann --users missing, 2, at least 8 characters",
         "standalone --console-listen x, 1, must be PORT or ADDRESS:PORT"

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.dist.Installation.Command;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -94,22 +95,31 @@ class ArchiveTest {
     }
 
     @Test
-    void composePublishesTheConsoleOnceItHasAUser() throws Exception {
-        String addUser = installation.value("docs/start/install.md", "docker compose exec pharos pharos console ");
-        Command adding = installation.pharos("console " + addUser.replaceFirst(" +#.*", ""));
-        try (OutputStream password = adding.process().getOutputStream()) {
-            password.write("long-enough\n".getBytes(UTF_8));
-        }
-        adding.succeed();
+    void composeAdmitsTheFirstConsoleUserWithoutARestart() throws Exception {
         int port = TestPorts.reserve();
         String command = installation.value("compose.yaml", "command:");
         assertThat(installation.file("compose.yaml")).content().contains("0.0.0.0:8080", "\"127.0.0.1:8080:8080\"");
 
         startContainerCommand(command.replace(":8080", ":" + port));
 
-        HttpURLConnection page = (HttpURLConnection)
-                URI.create("http://127.0.0.1:" + port).toURL().openConnection();
-        assertThat(page.getResponseCode()).isEqualTo(200);
+        assertThat(logIn(port)).isEqualTo(401);
+        String addUser = installation.value("docs/start/install.md", "docker compose exec pharos pharos console ");
+        Command adding = installation.pharos("console " + addUser.replaceFirst(" +#.*", ""));
+        try (OutputStream password = adding.process().getOutputStream()) {
+            password.write("long-enough\n".getBytes(UTF_8));
+        }
+        adding.succeed();
+        assertThat(logIn(port)).isEqualTo(200);
+    }
+
+    private static int logIn(int port) throws IOException {
+        HttpURLConnection login = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + "/api/session").toURL().openConnection();
+        login.setRequestProperty("X-Requested-With", "test");
+        login.setRequestProperty("Content-Type", "application/json");
+        login.setDoOutput(true);
+        login.getOutputStream().write("{\"name\": \"admin\", \"password\": \"long-enough\"}".getBytes(UTF_8));
+        return login.getResponseCode();
     }
 
     @Test

@@ -21,9 +21,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.EagerContentHandler;
@@ -43,14 +45,21 @@ public final class Console implements AutoCloseable {
     private final ConsoleConfig config;
     private final Clock clock;
     private final @Nullable UsersFile users;
+    private final @Nullable Https https;
     private final ServerSocketChannel channel;
     private @Nullable ClusterApi api;
     private @Nullable Javalin server;
 
-    private Console(ConsoleConfig config, Clock clock, @Nullable UsersFile users, ServerSocketChannel channel) {
+    private Console(
+            ConsoleConfig config,
+            Clock clock,
+            @Nullable UsersFile users,
+            @Nullable Https https,
+            ServerSocketChannel channel) {
         this.config = config;
         this.clock = clock;
         this.users = users;
+        this.https = https;
         this.channel = channel;
     }
 
@@ -71,7 +80,8 @@ public final class Console implements AutoCloseable {
             throw new IOException("a console that other hosts can reach requires a login; create a users file with"
                     + " 'pharos console add-user' and give it to the console, or listen on 127.0.0.1");
         }
-        UsersFile users = config.users() == null ? null : UsersFile.open(config.users());
+        UsersFile users = config.users() == null ? null : UsersFile.openOrExpect(config.users());
+        Https https = config.https() == null ? null : new Https(config.https(), clock);
         ServerSocketChannel channel = ServerSocketChannel.open();
         try {
             channel.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(listen, MAX_CONNECTIONS);
@@ -79,14 +89,14 @@ public final class Console implements AutoCloseable {
             channel.close();
             throw failure;
         }
-        return new Console(config, clock, users, channel);
+        return new Console(config, clock, users, https, channel);
     }
 
     /** The address for a browser on this host. */
     public String url() {
         InetAddress address = config.listen().getAddress();
         String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
-        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+        return (https == null ? "http://" : "https://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
                 + channel.socket().getLocalPort();
     }
 
@@ -134,7 +144,10 @@ public final class Console implements AutoCloseable {
     }
 
     private ServerConnector connector(Server jetty, HttpConfiguration http) {
-        ServerConnector connector = new ServerConnector(jetty, 1, 1, new HttpConnectionFactory(http));
+        // RequestGuard checks the host name.
+        http.addCustomizer(new SecureRequestCustomizer(false));
+        ServerConnector connector = new ServerConnector(
+                jetty, 1, 1, AbstractConnectionFactory.getFactories(https, new HttpConnectionFactory(http)));
         try {
             connector.open(channel);
         } catch (IOException failure) {

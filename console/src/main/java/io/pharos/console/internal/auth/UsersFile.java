@@ -49,6 +49,11 @@ public final class UsersFile {
         return new UsersFile(file);
     }
 
+    /** Like {@link #open}, but a missing file only denies everybody until it is created. */
+    public static UsersFile openOrExpect(Path file) throws IOException {
+        return Files.notExists(file) ? new UsersFile(file) : open(file);
+    }
+
     /**
      * Adds or replaces a user. Creates the file if it is missing.
      *

@@ -57,7 +57,8 @@ public final class SessionApi {
     }
 
     private static void setCookie(Context context, String token, int maxAgeSeconds) {
-        boolean behindTls = requireNonNullElse(context.header("Origin"), "").startsWith("https:");
+        boolean behindTls = context.req().isSecure()
+                || requireNonNullElse(context.header("Origin"), "").startsWith("https:");
         context.cookie(
                 new Cookie(cookieName(context), token, "/api", maxAgeSeconds, behindTls, true, null, SameSite.STRICT));
     }
