@@ -1,14 +1,21 @@
 package io.pharos.app;
 
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.app.internal.storage.StorageText;
+import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.broker.tier.internal.Restore;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.server.RemotingSetup;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.object.ObjectStores;
@@ -16,10 +23,13 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +47,9 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 final class RestoreCommand implements Callable<Integer> {
     private static final String DRILL_NOTE =
-            "This is a drill: the copy writes nothing to the tier. Keep it away from the cluster's name servers and controllers.";
+            "This is a drill: the copy writes nothing to the tier. Start it with 'pharos standalone --drill DIRECTORY -c FILE'.";
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -55,7 +67,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--configFile"},
             paramLabel = "FILE",
-            description = "The broker's configuration, for its S3 keys.")
+            description = "The broker's configuration, for its S3 keys and name servers.")
     private @Nullable Path configFile;
 
     @Option(
@@ -68,6 +80,9 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--drill",
             description = "Tests the backup: the original broker keeps the tier, and the copy only reads from it.")
     private boolean drill;
+
+    @Option(names = "--force", description = "Takes the tier over although a replica of the group runs.")
+    private boolean force;
 
     @Override
     public Integer call() {
@@ -84,6 +99,9 @@ final class RestoreCommand implements Callable<Integer> {
             BrokerConfig config = BrokerCommand.read(configFile, flags, List.of());
             requireNoCommitLog(
                     config.place(BrokerKeys.STORE_PATH_COMMIT_LOG), config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
+            if (!drill && !force) {
+                requireGroupIsDown(config);
+            }
             try (ObjectStore objects = ObjectStores.openExisting(url, S3Keys.settings(config))) {
                 if (drill && Restore.handBack(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR))) {
                     line.getOut().println("The tier belongs to its former owner again. " + DRILL_NOTE);
@@ -97,6 +115,43 @@ final class RestoreCommand implements Callable<Integer> {
                     failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage());
             line.getErr().println("pharos restore: " + Terminal.safe(cause));
             return ClientCommand.FAILED;
+        }
+    }
+
+    /** A name server or a replica that does not respond counts as down, because that is when a restore is needed. */
+    private static void requireGroupIsDown(BrokerConfig config) throws IOException {
+        List<String> nameServers = Stream.of(config.get(BrokerKeys.NAMESRV_ADDR).split(";", -1))
+                .map(String::strip)
+                .filter(address -> !address.isEmpty())
+                .toList();
+        if (nameServers.isEmpty()) {
+            return;
+        }
+        String name = config.identity().name();
+        try (AdminClient client = new AdminClient(
+                new AdminConfig(
+                        nameServers,
+                        PROBE_TIMEOUT,
+                        RemotingSetup.ofClient(config).tls(),
+                        null),
+                Clock.system())) {
+            Set<String> replicas = new TreeSet<>();
+            client.gather(
+                            nameServers,
+                            address -> Roster.read(client, List.of(address)).addressesOf(name))
+                    .value()
+                    .values()
+                    .forEach(views -> views.values().forEach(view -> replicas.addAll(view.values())));
+            Set<String> running = client.gather(
+                            replicas,
+                            address -> client.call(address, new GetBrokerRuntimeInfo(), ResponseCode.NO_PERMISSION))
+                    .value()
+                    .keySet();
+            if (!running.isEmpty()) {
+                throw new IOException(
+                        name + " still runs at " + String.join(", ", running)
+                                + ", and a restore would end its uploads; stop it, or test the backup with --drill. --force restores anyway");
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.server.config.ServerKeys;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -79,6 +80,13 @@ final class StandaloneCommand implements Callable<Integer> {
             description = "Runs only this node of --replicas, to restart one that has ended.")
     private @Nullable Integer node;
 
+    @Option(
+            names = "--drill",
+            paramLabel = "DIRECTORY",
+            description =
+                    "Runs the store of 'pharos restore --drill', without the addresses and the replication keys of the file.")
+    private @Nullable Path drill;
+
     @Option(names = NodeProcesses.SUPERVISED, hidden = true)
     private boolean supervised;
 
@@ -95,10 +103,9 @@ final class StandaloneCommand implements Callable<Integer> {
         console.validate(line);
         validateReplicas(line);
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), exit);
-        Path directory = (data == null ? Path.of("data", "standalone") : data)
-                .toAbsolutePath()
-                .normalize();
-        StandaloneConfig configs = new StandaloneConfig(configFile, flags(directory), directory);
+        Path directory =
+                (data == null ? defaultDirectory() : data).toAbsolutePath().normalize();
+        StandaloneConfig configs = new StandaloneConfig(configFile, flags(directory), directory, drill != null);
         BrokerConfig shared = run.configure(BrokerCommand.SERVER, () -> configs.broker(""));
         NameServerConfig config =
                 shared == null ? null : run.configure(NameServerCommand.SERVER, () -> configs.nameServer(shared));
@@ -134,7 +141,15 @@ final class StandaloneCommand implements Callable<Integer> {
         return run.awaitExit();
     }
 
+    private Path defaultDirectory() {
+        return drill == null ? Path.of("data", "standalone") : drill.resolve("standalone");
+    }
+
     private void validateReplicas(CommandLine line) {
+        if (drill != null && (replicas > 1 || !Files.isDirectory(drill))) {
+            throw new CommandLine.ParameterException(
+                    line, "--drill needs the directory of 'pharos restore --drill', and no --replicas");
+        }
         if (!Set.of(1, 3, 5).contains(replicas)) {
             throw new CommandLine.ParameterException(
                     line, "--replicas must be 1, 3 or 5, because an election needs a majority of the nodes");
@@ -173,7 +188,9 @@ final class StandaloneCommand implements Callable<Integer> {
         if (brokerPort != null) {
             flags.put("listenPort", brokerPort);
         }
-        if (data != null) {
+        if (drill != null) {
+            flags.put("storePathRootDir", drill.toAbsolutePath().toString());
+        } else if (data != null) {
             flags.put("storePathRootDir", directory.resolve("broker").toString());
         }
         return flags;

@@ -2,6 +2,8 @@ package io.pharos.app;
 
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerConfigReader;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.InvalidConfig;
@@ -21,12 +23,28 @@ import org.jspecify.annotations.Nullable;
  * @param file broker properties; null for none
  * @param flags settings that win over the file
  * @param directory default parent of both data directories
+ * @param isDrill whether the file is that of a replica in a running cluster, which this broker must stay out of
  */
-record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path directory) {
+record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path directory, boolean isDrill) {
     static final String NAME_SERVER_PREFIX = "nameserver.";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Set<ConfigKey<?>> PER_SERVER =
             Set.of(ServerKeys.LISTEN_PORT, ServerKeys.METRICS_PORT, ServerKeys.BLACK_LIST);
+
+    private static final List<ConfigKey<?>> OF_ONE_REPLICA = List.of(
+            BrokerKeys.BROKER_ROLE,
+            BrokerKeys.IN_SYNC_REPLICAS,
+            BrokerKeys.BROKER_IP1,
+            BrokerKeys.ADVERTISED_PORT,
+            BrokerKeys.ADVERTISED_ADDRESSES,
+            BrokerKeys.GRPC_ADVERTISED_HOST,
+            BrokerKeys.GRPC_ADVERTISED_PORT,
+            BrokerKeys.GRPC_ADVERTISED_ADDRESSES,
+            BrokerKeys.STORE_PATH_COMMIT_LOG);
+
+    StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path directory) {
+        this(file, flags, directory, false);
+    }
 
     /** Inherits the broker's {@link ServerKeys}, so that securing the broker does not leave the name server open. */
     NameServerConfig nameServer(BrokerConfig broker) throws InvalidConfig {
@@ -64,6 +82,9 @@ record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path dir
                         directory.resolve("broker").toString()));
         if (file != null) {
             reader.file(file);
+        }
+        if (isDrill) {
+            reader.without(ReplicationKeys.ALL).without(OF_ONE_REPLICA).flags(Map.of("bindAddress", LOOPBACK));
         }
         Map<String, String> own = new HashMap<>(flags);
         own.keySet().removeIf(name -> name.startsWith(NAME_SERVER_PREFIX));

@@ -115,7 +115,7 @@ class ArchitectureTest {
                 .whereLayer("admin")
                 .mayOnlyAccessLayers("base", "protocol", "remoting", "client")
                 .whereLayer("console")
-                .mayOnlyAccessLayers("base", "protocol", "client", "admin")
+                .mayOnlyAccessLayers("base", "protocol", "remoting", "client", "admin")
                 .whereLayer("app")
                 .mayNotBeAccessedByAnyLayer()
                 .check(CLASSES);
@@ -142,7 +142,8 @@ class ArchitectureTest {
                         "Drain",
                         "ClusterView",
                         "Members",
-                        "MirrorSearch");
+                        "MirrorSearch",
+                        "RestoreCommand");
     }
 
     @Test

@@ -15,11 +15,13 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Batches;
 import io.pharos.testkit.Minio;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,8 +82,20 @@ class BackupGuideTest {
             assertThat(rig.broker(1).config().values().toString())
                     .contains(url)
                     .doesNotContain(Minio.ACCESS_KEY, Minio.SECRET_KEY);
-            assertThat(offline(asWritten(DRILL).replace(" --drill", "")).out()).contains("now owns the tier");
+            String withoutDrill = asWritten(DRILL).replace(" --drill", "");
+            Files.write(
+                    directory.resolve("broker.conf"),
+                    List.of(
+                            "brokerName=b",
+                            "namesrvAddr=" + rig.nameServer(1),
+                            "brokerIP1=127.0.0.2",
+                            "enableControllerMode=true",
+                            "controllerAddr=" + rig.controller(1)),
+                    StandardOpenOption.APPEND);
+            assertThat(offline(withoutDrill).err()).contains("b still runs at", "--drill");
+            assertThat(offline(withoutDrill + " --force").out()).contains("now owns the tier");
             assertThat(offline(asWritten(DRILL)).out()).contains("This is a drill");
+            readFromTheDrill();
             sent.addAll(rig.send(1, "after the drill", 1, 10));
             awaitBackup();
 
@@ -110,6 +124,35 @@ class BackupGuideTest {
             rig.awaitHealthy();
 
             checkRestored(sent);
+        }
+    }
+
+    private void readFromTheDrill() throws Exception {
+        int port = TestPorts.reserve();
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+        command.addAll(List.of((asWritten("standalone --drill /tmp/drill -c broker.conf") + " --no-console --port "
+                        + port + " --broker-port " + TestPorts.reserve()
+                        + " --set grpcServerPort=-1 --set metricsPort=-1 --set nameserver.metricsPort=-1 --set mappedFileSizeCommitLog=1048576")
+                .split(" ", -1)));
+        Path log = directory.resolve("drill.log");
+        Process copy = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            await().untilAsserted(() -> assertThat(log).content().contains("Ctrl-C"));
+            assertThat(offline("consume clicks --count 5 --idle 1m -n 127.0.0.1:" + port)
+                            .out()
+                            .lines())
+                    .containsExactly("a", "b", "c", "d", "e");
+        } finally {
+            copy.destroyForcibly().waitFor();
         }
     }
 

@@ -163,6 +163,7 @@ class DiskFaultsTest {
         List<String> sent = rig.send(1, "m", 3, 10);
         rig.awaitHealthy();
         rig.stop(1);
+        rig.awaitOutput("cluster", "LOG-END", " " + rig.info(2, "commitLogMaxOffset") + " ");
         rig.moveAway(rig.directory(1).resolve("commitlog"));
         rig.moveAway(rig.directory(1).resolve("consumequeue"));
 

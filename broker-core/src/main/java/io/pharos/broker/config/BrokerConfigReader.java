@@ -160,6 +160,12 @@ public final class BrokerConfigReader {
         return this;
     }
 
+    /** Drops what the sources so far have set for these keys. */
+    public BrokerConfigReader without(List<ConfigKey<?>> keys) {
+        keys.forEach(settings::unset);
+        return this;
+    }
+
     private Path root() {
         return settings.isSet(BrokerKeys.STORE_PATH_ROOT_DIR)
                 ? absolute(settings.get(BrokerKeys.STORE_PATH_ROOT_DIR))

@@ -149,6 +149,11 @@ public final class SettingsReader {
         settings.forEach((name, value) -> entry(name, value, "command line"));
     }
 
+    /** Returns a key to its default. */
+    public void unset(ConfigKey<?> key) {
+        values.remove(key);
+    }
+
     /**
      * Sets one key.
      *
