@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * @param state applies confirmed state records
  * @param lite serves lite topics, and reads their index
  * @param retention advances the minimum offsets of topics
- * @param tier writes to the second tier, and reads from it
+ * @param tier writes to tiered storage, and reads from it
  * @param registration registers with the name servers, and resolves their names
  * @param replication streams the log, and changes the broker's role
  * @param admin serves admin requests, which may take long
@@ -196,7 +196,7 @@ record BrokerThreads(
         return new WorkerPool(name, POOL_THREADS, POOL_QUEUE);
     }
 
-    /** Gives each verification of the second tier a thread of its own. A stop does not wait for it. */
+    /** Gives each verification of tiered storage a thread of its own. A stop does not wait for it. */
     Executor verifying() {
         return threadPerTask("tier-verify");
     }

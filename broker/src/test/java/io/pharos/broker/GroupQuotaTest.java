@@ -419,7 +419,7 @@ class GroupQuotaTest {
     /** On the real clock: the debt of one message lasts for minutes. */
     @Test
     @Tag(Tags.INTEGRATION)
-    void coldLimitAppliesToTheSecondTier(@TempDir Path directory) throws Exception {
+    void coldLimitAppliesToTieredStorage(@TempDir Path directory) throws Exception {
         try (TierRig tier = new TierRig(directory, false)) {
             Broker master = tier.start(0, "quotaMaxDelayMillis", "50");
             for (int i = 0; i < 3; i++) {

@@ -123,7 +123,7 @@ class BatchTopicTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void bothTypesGiveTheSameResultsFromTheSecondTier(long seed) throws Exception {
+    void bothTypesGiveTheSameResultsFromTieredStorage(long seed) throws Exception {
         TwinTopics twins = new TwinTopics(seed);
         try (MessageStore store = open("store");
                 TieredStore tier = new TieredStore(store, directory, 1)) {

@@ -158,7 +158,7 @@ final class PullReader {
                 new LentBody(found.buffers(), found::release));
     }
 
-    /** Unlike records in the commit log, unpacked messages and those of the second tier use memory until they are sent. */
+    /** Unlike records in the commit log, unpacked messages and those of tiered storage use memory until they are sent. */
     private static boolean wouldPileUp(Connection connection, ReadResult found) {
         return connection instanceof PausableConnection socket
                 && socket.excessOutputBytes() > MAX_EXCESS_OUTPUT_BYTES

@@ -67,11 +67,11 @@ class ClusterFaultTest {
     private Path directory;
 
     @Test
-    void withASecondTier() throws Exception {
+    void withTieredStorage() throws Exception {
         runFaults(true, TIER_FAULTS);
     }
 
-    /** An ordinary run leaves out the faults that {@link #withASecondTier} has. */
+    /** An ordinary run leaves out the faults that {@link #withTieredStorage} has. */
     @Test
     void withLocalDisksOnly() throws Exception {
         runFaults(

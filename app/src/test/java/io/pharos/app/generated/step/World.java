@@ -84,7 +84,7 @@ public final class World implements AutoCloseable {
         for (Queue queue : model.deferred().dueQueues(model.now())) {
             if (isUp(queue.ref().broker())) {
                 String master = cluster.masterAddress(queue.ref().broker());
-                // A message that waited in the second tier arrives after its download.
+                // A message that waited in tiered storage arrives after its download.
                 eventually(() ->
                         model.deferred().arrived(queue, tool().read(master, queue.ref(), queue.end()), model.now()));
             }
