@@ -37,7 +37,9 @@ public final class QueueBenchmark extends Benchmark {
     @Option(names = "--copies", description = "nodes, each with a copy of every message")
     private int copies = 1;
 
-    @Option(names = "--max-messages", description = "of one round; without a warm-up, of every round")
+    @Option(
+            names = "--max-messages",
+            description = "of one round; without a warm-up or after a restart, of every round")
     private int maxMessages = 400_000;
 
     @Option(names = "--rabbitmq", description = "the program rabbitmq-server, if it is not on the PATH")
@@ -70,10 +72,11 @@ public final class QueueBenchmark extends Benchmark {
         Map<QueueRounds, Double> rates = new HashMap<>();
         runner.compare(variant(workload), queues, WarmUp.untilSteady(runner.seconds(), warmUp), (queue, turn) -> {
             double fitting = Math.max(MIN_MESSAGES, rates.getOrDefault(queue, 0.0) * turn.seconds());
-            int messages = warmUp == 0 ? maxMessages : (int) Math.min(maxMessages, fitting);
-            Map<String, Double> figures = drains
-                    ? queue.drain("drain", messages, backlog == Backlog.DISK && !turn.isWarmUp())
-                    : queue.send("send", messages);
+            // A server gains speed after its restart, so only equal backlogs compare.
+            boolean restarts = backlog == Backlog.DISK && !turn.isWarmUp();
+            int messages = warmUp == 0 || restarts ? maxMessages : (int) Math.min(maxMessages, fitting);
+            Map<String, Double> figures =
+                    drains ? queue.drain("drain", messages, restarts) : queue.send("send", messages);
             if (turn.isWarmUp()) {
                 rates.put(queue, Runner.rateOf(figures));
             }
