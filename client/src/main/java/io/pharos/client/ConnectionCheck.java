@@ -11,6 +11,9 @@ import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.RouteCodec;
@@ -22,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Checks the servers with new requests, because cached routes stay in use while a cluster is down. */
 final class ConnectionCheck implements AutoCloseable {
@@ -38,10 +42,40 @@ final class ConnectionCheck implements AutoCloseable {
         rpc = context.network().open("pharos-check", RequestTable.builder().build(), address -> {});
     }
 
-    /** {@code topics} are wire names. */
-    void run(List<String> topics) {
+    /** All topics are wire names. */
+    void run(List<String> topics, List<String> expected) {
         Route unused = Futures.join(first(nameServers, address -> route(address, PROBE_TOPIC)));
-        Futures.join(Futures.all(topics.stream().map(this::checkUnlessEmpty).toList()));
+        Futures.join(Futures.all(Stream.concat(
+                        topics.stream().map(this::checkUnlessEmpty),
+                        expected.stream().map(this::checkExpected))
+                .toList()));
+    }
+
+    /** Only brokers that create topics for sends have the probe topic. */
+    private CompletableFuture<?> checkExpected(String topic) {
+        return checkUnlessEmpty(topic).thenRun(() -> {}).exceptionallyCompose(failure -> {
+            if (!(Futures.unwrap(failure) instanceof TopicNotFoundException)) {
+                throw Futures.typed(failure);
+            }
+            return CompletableFuture.allOf(checkTopic(PROBE_TOPIC), first(nameServers, this::checkAllGroups))
+                    .exceptionally(other -> {
+                        throw Futures.typed(failure);
+                    });
+        });
+    }
+
+    /** A group that is down may have the topic. Fails on Apache RocketMQ's name servers, which have no roster. */
+    private CompletableFuture<Void> checkAllGroups(String nameServer) {
+        return rpc.callChecked(nameServer, new GetBrokerRoster(), context.requestTimeout())
+                .thenApply(response -> BrokerRoster.decode(response.body()))
+                .thenAcceptBoth(route(nameServer, PROBE_TOPIC), (roster, route) -> {
+                    for (RosterEntry group : roster.groups()) {
+                        if (group.state() == RosterEntry.State.MEMBER && route.master(group.name()) == null) {
+                            throw new UnavailableException(
+                                    "broker group [" + group.name() + "] is down, or creates no topics", null);
+                        }
+                    }
+                });
     }
 
     /** A group's dead-letter topic does not exist before its first dead letter. */

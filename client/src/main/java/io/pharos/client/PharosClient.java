@@ -94,12 +94,25 @@ public final class PharosClient implements AutoCloseable {
      * @throws PharosException when the servers do not respond, or refuse this client
      */
     public void checkConnection(Collection<String> topics) {
+        checkConnection(topics, List.of());
+    }
+
+    /**
+     * As {@link #checkConnection(Collection)}, with further topics that their first send may create. Such a topic may be
+     * missing while every broker group is up and creates topics, which only Pharos's name servers can confirm. That takes up
+     * to one more request timeout.
+     */
+    public void checkConnection(Collection<String> topics, Collection<String> expectedTopics) {
         context.children().checkOpen();
         try (ConnectionCheck check = new ConnectionCheck(context, nameServers)) {
-            check.run(topics.stream()
-                    .map(topic -> Arguments.topic(context.namespace().wrap(topic)))
-                    .toList());
+            check.run(wireNames(topics), wireNames(expectedTopics));
         }
+    }
+
+    private List<String> wireNames(Collection<String> topics) {
+        return topics.stream()
+                .map(topic -> Arguments.topic(context.namespace().wrap(topic)))
+                .toList();
     }
 
     /** Closes the consumers and producers that are still open, then the connections. Not to be called from a listener or callback. */

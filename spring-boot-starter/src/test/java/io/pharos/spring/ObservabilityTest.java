@@ -211,6 +211,16 @@ class ObservabilityTest extends StarterFixture {
     }
 
     @Test
+    void healthIsUpBeforeTheFirstSendCreatesATopic() {
+        application
+                .withBean(Listeners.class)
+                .withPropertyValues("topic=new-" + topic)
+                .run(context -> assertThat(
+                                context.getBean(HealthIndicator.class).health().getStatus())
+                        .isEqualTo(Status.UP));
+    }
+
+    @Test
     void healthIsDownWhenNoBrokerHasATopic() {
         application
                 .withPropertyValues("pharos.health.topics=" + topic + ",absent")

@@ -25,6 +25,18 @@ final class HealthCheck {
         this.listeners = listeners;
     }
 
+    private void check(String connection) {
+        Set<String> required = new TreeSet<>();
+        Set<String> expected = new TreeSet<>();
+        (properties.listener().missingTopicsFatal() ? required : expected).addAll(listeners.activeTopics(connection));
+        if (connection.isEmpty()) {
+            required.addAll(properties.health().topics());
+            (properties.producer().autoCreateTopics() ? expected : required)
+                    .addAll(properties.producer().transactionTopics());
+        }
+        connections.client(connection).checkConnection(required, expected);
+    }
+
     Result run() {
         Set<String> topics = new TreeSet<>(listeners.activeTopics(""));
         topics.addAll(properties.producer().transactionTopics());
@@ -40,7 +52,7 @@ final class HealthCheck {
         details.put("listeners", states);
         for (String name : connections.names()) {
             try {
-                connections.client(name).checkConnection(name.isEmpty() ? topics : listeners.activeTopics(name));
+                check(name);
             } catch (PharosException failure) {
                 details.put("error", (name.isEmpty() ? "" : "connection [" + name + "]: ") + failure.getMessage());
                 return new Result("DOWN", details);
