@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ public final class ConsumerBuilder {
     private @Nullable StartPosition start;
     private @Nullable Path offsetDirectory;
     private @Nullable Integer maxRetries;
+    private Predicate<Throwable> isOutage = failure -> false;
     private @Nullable Integer maxUnacknowledged;
     private boolean broadcast;
     private boolean registers = true;
@@ -186,6 +188,15 @@ public final class ConsumerBuilder {
     /** Retries before a message becomes a dead letter. Default 16; unlimited for an ordered listener. */
     public ConsumerBuilder maxRetries(int value) {
         maxRetries = Arguments.inRange("maxRetries", value, 0, Integer.MAX_VALUE);
+        return this;
+    }
+
+    /**
+     * Selects failures, such as an unreachable database, whose retries do not count toward {@link #maxRetries}. It applies
+     * only to ordered and broadcast listeners that do not pop, because brokers count all other retries. It must not block.
+     */
+    public ConsumerBuilder retryWithoutLimitIf(Predicate<Throwable> condition) {
+        isOutage = Objects.requireNonNull(condition, "condition");
         return this;
     }
 
@@ -440,7 +451,7 @@ public final class ConsumerBuilder {
                 ? popDispatcher(settings(mode), spec, retries, popInvisibleTime)
                 : new PullDispatcher(
                         join(mode),
-                        new Retries.Policy(retries, retryDelayLevel, localRetryDelay, backoff, recordsCause),
+                        new Retries.Policy(retries, retryDelayLevel, localRetryDelay, backoff, recordsCause, isOutage),
                         spec,
                         observer);
         PushConsumer consumer = new PushConsumer(dispatcher, context.children());

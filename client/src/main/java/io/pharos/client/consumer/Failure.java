@@ -21,7 +21,7 @@ record Failure(Throwable cause, ListenerErrorHandler.Action action, boolean coun
     }
 
     /** Whether the message gets no further retry. */
-    boolean isFinal(ReceivedMessage message, int maxRetries) {
+    boolean isFinal(ReceivedMessage message, long maxRetries) {
         return action == ListenerErrorHandler.Action.DEAD_LETTER || message.retries() >= maxRetries;
     }
 }

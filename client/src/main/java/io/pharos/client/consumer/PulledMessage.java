@@ -36,6 +36,9 @@ final class PulledMessage implements ReceivedMessage {
     /** Kept here, because reading it from the record is a cache miss for the thread that polls. */
     private final int heapBytes;
 
+    /** The local retries that do not count toward the limit. Guarded by the consumer's guard. */
+    int outageRetries;
+
     PulledMessage(MessageRecord record, String topic, MessageQueue queue, int localRetries) {
         this(record, topic, queue, localRetries, true);
     }
@@ -67,7 +70,9 @@ final class PulledMessage implements ReceivedMessage {
     /** The copy keeps a message that is retried for long from retaining its whole pull response. */
     PulledMessage retried() {
         MessageRecord own = batch == null ? record.copy() : batch.record(index);
-        return new PulledMessage(own, topic, queue, localRetries + 1, hasOwnPhysicalOffset);
+        PulledMessage next = new PulledMessage(own, topic, queue, localRetries + 1, hasOwnPhysicalOffset);
+        next.outageRetries = outageRetries;
+        return next;
     }
 
     /** The message as a record of its own, also if it is stored in a batch. */

@@ -9,6 +9,7 @@ import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,13 +29,15 @@ final class Retries {
      *
      * @param delayLevel 0 lets the broker increase the delay with each retry
      * @param backoff replaces the two other delays, if it is set
+     * @param isOutage the failures whose local retries do not count toward {@code maxRetries}
      */
     record Policy(
             int maxRetries,
             int delayLevel,
             Duration localDelay,
             @Nullable Backoff backoff,
-            boolean recordsCause) {}
+            boolean recordsCause,
+            Predicate<Throwable> isOutage) {}
 
     private final ConsumerContext context;
     private final Assignment assignment;
@@ -92,12 +95,16 @@ final class Retries {
 
     private void failed(Delivery delivery, Failure failure) {
         ConsumerSettings settings = context.settings;
-        boolean exhausted = failure.isFinal(delivery.message(), policy.maxRetries());
         Backoff backoff = policy.backoff();
         Duration delay = backoff == null
                 ? policy.localDelay()
                 : backoff.after(delivery.message().retries());
         boolean retriesLocally = settings.broadcast() || settings.mode() == ConsumerSettings.Mode.ORDERED;
+        PulledMessage message = delivery.message();
+        if (retriesLocally && isOutage(failure.cause())) {
+            message.outageRetries++;
+        }
+        boolean exhausted = failure.isFinal(message, (long) policy.maxRetries() + message.outageRetries);
         if (!delivery.isCurrent() || delivery.queue().revoked || (retriesLocally && !exhausted)) {
             retryLocally(delivery, delay);
         } else if (settings.broadcast()) {
@@ -112,6 +119,15 @@ final class Retries {
             sendTimedRetry(delivery, delivery.message().retries() + 1, delay, delay);
         } else {
             sendBack(delivery, exhausted ? DEAD_LETTER_LEVEL : policy.delayLevel());
+        }
+    }
+
+    private boolean isOutage(Throwable cause) {
+        try {
+            return policy.isOutage().test(cause);
+        } catch (RuntimeException failure) {
+            LOG.warn("retryWithoutLimitIf failed, the retry counts group=[{}]", context.settings.group(), failure);
+            return false;
         }
     }
 

@@ -43,7 +43,9 @@ class ConsumerSimulationTest {
                     .startFrom(StartPosition.LATEST)
                     .settings(ConsumerSettings.Mode.ORDERED));
     private final Retries retries = new Retries(
-            member.context, member.assignment, new Retries.Policy(0, 0, Duration.ofSeconds(1), null, false));
+            member.context,
+            member.assignment,
+            new Retries.Policy(0, 0, Duration.ofSeconds(1), null, false, failure -> false));
     private final List<String> members = new ArrayList<>(List.of(member.context.clientId));
     private long storedOffset = 5;
     private long resetTo = -1;

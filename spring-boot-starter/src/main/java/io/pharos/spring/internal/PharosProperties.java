@@ -107,7 +107,8 @@ public record PharosProperties(
      *
      * @param autoStartup Whether listeners start with the application.
      * @param concurrency Threads of each listener.
-     * @param maxRetries Retries before a message becomes a dead letter.
+     * @param maxRetries Retries before a message becomes a dead letter. If it is not set, 16, and ordered and
+     *     broadcast listeners do not count those during an outage of the database.
      * @param maxBatchSize Maximum number of messages in a call of a batch listener. Pop delivers at most 32.
      * @param startFrom Where a new group starts. Defaults to earliest, and to latest for broadcast listeners.
      * @param missingTopicsFatal Whether a missing topic fails the startup.
@@ -126,7 +127,7 @@ public record PharosProperties(
     public record Listener(
             @DefaultValue("true") boolean autoStartup,
             @DefaultValue("16") int concurrency,
-            @DefaultValue("16") int maxRetries,
+            @Nullable Integer maxRetries,
             @DefaultValue("32") int maxBatchSize,
             @Nullable Start startFrom,
             @DefaultValue("false") boolean missingTopicsFatal,

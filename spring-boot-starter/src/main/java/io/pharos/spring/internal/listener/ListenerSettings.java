@@ -32,6 +32,7 @@ import org.springframework.util.Assert;
 final class ListenerSettings {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSettings.class);
     private static final Duration MAX_POP_DELAY = Duration.ofHours(2);
+    private static final int DEFAULT_RETRIES = 16;
     private static final int MAX_PULL_BATCH = 10_000;
     private static final int MAX_THREADS = 1000;
     private static final int MAX_UNACKNOWLEDGED = 100_000;
@@ -56,6 +57,9 @@ final class ListenerSettings {
     private final String group;
     private final int concurrency;
     private final int maxRetries;
+
+    /** A limit that the application has set holds for every failure. */
+    private final boolean waitsForDatabase;
 
     /** 0 for the client's default. */
     private final int maxUnacknowledged;
@@ -85,8 +89,14 @@ final class ListenerSettings {
         filter = resolver.apply(annotation.filter());
         concurrency =
                 number("concurrency", resolver.apply(annotation.concurrency()), defaults.concurrency(), 1, MAX_THREADS);
+        String retries = resolver.apply(annotation.maxRetries());
+        waitsForDatabase = retries.isEmpty() && defaults.maxRetries() == null;
         maxRetries = number(
-                "maxRetries", resolver.apply(annotation.maxRetries()), defaults.maxRetries(), 0, Integer.MAX_VALUE);
+                "maxRetries",
+                retries,
+                Objects.requireNonNullElse(defaults.maxRetries(), DEFAULT_RETRIES),
+                0,
+                Integer.MAX_VALUE);
         String open = resolver.apply(annotation.maxUnacknowledged());
         maxUnacknowledged = open.isEmpty() ? 0 : number("maxUnacknowledged", open, 0, 1, MAX_UNACKNOWLEDGED);
         autoStartup = flag("autoStartup", resolver.apply(annotation.autoStartup()), defaults.autoStartup());
@@ -230,6 +240,9 @@ final class ListenerSettings {
         Stream.concat(defaults.deadLetterOn().stream(), Stream.of(annotation.deadLetterOn()))
                 .forEach(type -> builder.deadLetterOn(type.asSubclass(Throwable.class)));
         applyRetryDelay(builder);
+        if (waitsForDatabase) {
+            builder.retryWithoutLimitIf(DatabaseOutage::isCauseOf);
+        }
         return builder.threads(concurrency).maxRetries(maxRetries).recordFailureCause();
     }
 
