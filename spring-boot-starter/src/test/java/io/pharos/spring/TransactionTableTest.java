@@ -9,9 +9,9 @@ import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.JdbcTransactionChecker;
 import io.pharos.client.producer.Producer;
+import io.pharos.client.producer.Transaction;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.client.producer.TransactionChecker.Outcome;
-import io.pharos.junit.PharosExtension;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,8 +21,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,8 +50,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** TransactionTableDatabasesTest in the module interop has lost connections and kills, on MySQL and PostgreSQL. */
 class TransactionTableTest extends StarterFixture {
-    private static final String DISCARDED = "TRANS_CHECK_MAX_TIME_TOPIC";
-
     private final DataSource database = new DriverManagerDataSource("jdbc:h2:mem:" + group + ";DB_CLOSE_DELAY=-1");
     private final JdbcTemplate sql = new JdbcTemplate(database);
     private final TransactionTemplate transactions =
@@ -90,37 +88,6 @@ class TransactionTableTest extends StarterFixture {
             });
             assertThat(read(topic, 1)).map(ReceivedMessage::text).containsExactly("committed");
         });
-    }
-
-    @Test
-    void committedOrderGetsItsMessageAlthoughTheDatabaseIsDownForAllChecks() {
-        PharosExtension servers =
-                new PharosExtension().withSetting("transactionCheckMax", "2").withTopic(topic);
-        ApplicationContextRunner instance = checkout.withPropertyValues("pharos.name-server=" + servers.nameServer());
-        try {
-            instance.run(crashed -> transactions.executeWithoutResult(
-                    status -> crashed.getBean(Producer.class).begin(Message.of(topic, "committed"))));
-            instance.run(survivor -> {
-                sql.execute("ALTER TABLE outcomes RENAME TO unreachable");
-                List<String> arrived = new CopyOnWriteArrayList<>();
-                servers.client()
-                        .consumer(group)
-                        .subscribe(topic)
-                        .subscribe(DISCARDED)
-                        .allowMissingTopics()
-                        .listen(message -> arrived.add(message.topic()));
-                await().until(() -> {
-                    servers.advance(Duration.ofSeconds(10));
-                    return arrived.contains(DISCARDED);
-                });
-
-                sql.execute("ALTER TABLE unreachable RENAME TO outcomes");
-
-                await().until(() -> arrived.contains(topic));
-            });
-        } finally {
-            servers.stop();
-        }
     }
 
     @Test
@@ -464,6 +431,82 @@ class TransactionTableTest extends StarterFixture {
         assertThat(checker.deleteExpired()).isEqualTo(1);
 
         assertThatThrownBy(() -> checker.check(old)).hasMessageContaining("pharos transaction commit");
+    }
+
+    @Test
+    void commitWithoutTheStarterDeliversExactlyTheCommittedOrders() throws SQLException {
+        JdbcTransactionChecker checker = checker();
+        sql.execute("CREATE TABLE orders (id VARCHAR(20))");
+        sql.update("INSERT INTO outcomes VALUES ('expired', 'C', 0)");
+        try (Producer producer = PHAROS.client()
+                .producer()
+                .group(group)
+                .transactionChecker(checker, topic)
+                .start()) {
+            for (String order : List.of("deadlock", "lost response", "normal")) {
+                try (Connection connection = database.getConnection();
+                        Transaction message = producer.begin(Message.of(topic, order))) {
+                    connection.setAutoCommit(false);
+                    checker.record(connection, message.id());
+                    if (order.equals("deadlock")) {
+                        connection.rollback();
+                    }
+                    connection.createStatement().execute("INSERT INTO orders VALUES ('" + order + "')");
+                    if (order.equals("normal")) {
+                        checker.commit(connection, message);
+                    } else {
+                        assertThatThrownBy(() -> checker.commit(losingCommitResponse(connection), message))
+                                .isInstanceOf(SQLException.class)
+                                .hasMessageContaining(order);
+                    }
+                }
+            }
+
+            assertThat(read(topic, 2)).map(ReceivedMessage::text).containsExactlyInAnyOrder("lost response", "normal");
+            assertThat(sql.queryForList("SELECT id FROM orders", String.class))
+                    .containsExactlyInAnyOrder("lost response", "normal");
+            await().until(() -> sql.queryForList("SELECT 1 FROM outcomes WHERE message_id = 'expired'")
+                    .isEmpty());
+        }
+    }
+
+    private Connection losingCommitResponse(Connection real) {
+        return (Connection) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(real, arguments);
+                    if (method.getName().equals("commit")) {
+                        throw new SQLException("lost response", "08007");
+                    }
+                    return result;
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 10000", "60000, 10000", "500, 500"})
+    void checkLimitsTheWaitForAVanishedDatabase(int configuredMillis, int expectedMillis) throws SQLException {
+        JdbcTransactionChecker unused = checker();
+        AtomicInteger timeout = new AtomicInteger(configuredMillis);
+        DataSource pool = new DelegatingDataSource(database) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection real = super.getConnection();
+                return (Connection) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                            if (method.getName().equals("setNetworkTimeout")) {
+                                timeout.set((Integer) arguments[1]);
+                            } else if (method.getName().equals("prepareStatement")) {
+                                assertThat(timeout).hasValue(expectedMillis);
+                            }
+                            return method.getName().equals("getNetworkTimeout")
+                                    ? timeout.get()
+                                    : method.invoke(real, arguments);
+                        });
+            }
+        };
+
+        assertThat(new JdbcTransactionChecker(pool, "outcomes").check(bornAgo(Duration.ZERO)))
+                .isEqualTo(Outcome.ROLLBACK);
+        assertThat(timeout).hasValue(configuredMillis);
     }
 
     private JdbcTransactionChecker checker() throws SQLException {

@@ -2,6 +2,7 @@ package io.pharos.client.message;
 
 import io.pharos.client.internal.ClientProperties;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.message.UnlimitedChecks;
 import io.pharos.protocol.internal.priority.Priorities;
 import java.util.Set;
 
@@ -44,6 +45,7 @@ final class SystemProperties {
             "__transactionId__",
             "TRANSACTION_CHECK_TIMES",
             ClientProperties.TRANSACTION_DATABASE,
+            UnlimitedChecks.PROPERTY,
             ClientProperties.REMAINING_DELAY,
             LiteTopics.PROPERTY,
             LiteTopics.OFFSET);

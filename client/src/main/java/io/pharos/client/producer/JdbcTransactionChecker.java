@@ -1,9 +1,12 @@
 package io.pharos.client.producer;
 
 import io.pharos.base.Clock;
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.internal.Arguments;
+import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.message.UnlimitedChecks;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -14,9 +17,12 @@ import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers transaction checks from a table in the application's database. Thread-safe, and safe with any number of instances.
@@ -26,6 +32,8 @@ import javax.sql.DataSource;
  * exactly if the local transaction commits, however slow that is.
  */
 public final class JdbcTransactionChecker implements TransactionChecker {
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionChecker.class);
+    private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
     private static final Pattern TABLE_NAME = Pattern.compile("[A-Za-z_]\\w*(\\.[A-Za-z_]\\w*)?");
     private static final Duration DEFAULT_RETENTION = Duration.ofDays(7);
     private static final String COMMITTED = "C";
@@ -44,6 +52,7 @@ public final class JdbcTransactionChecker implements TransactionChecker {
     private final String table;
     private final long retentionMillis;
     private final Clock clock = Clock.system();
+    private final AtomicLong nextCleanupNanos = new AtomicLong(clock.monotonicNanos());
 
     /** As {@link #JdbcTransactionChecker(DataSource, String, Duration)}, with a retention of 7 days. */
     public JdbcTransactionChecker(DataSource database, String table) {
@@ -130,6 +139,34 @@ public final class JdbcTransactionChecker implements TransactionChecker {
     }
 
     /**
+     * Commits the local transaction, and then its {@linkplain #record recorded} messages. After a normal return, they are
+     * delivered even if the broker is unavailable now. About once an hour, it starts {@link #deleteExpired} in the background.
+     *
+     * @param connection that of the local transaction
+     * @throws SQLException if the database has undone a record, as MySQL does after a deadlock; the rest of the local
+     *     transaction is then rolled back. Also if the commit throws; the messages are then delivered if it has succeeded.
+     * @throws BrokerException with code 604 if an operator has rolled a message back; the database has committed
+     */
+    public void commit(Connection connection, Transaction... transactions) throws SQLException {
+        new JdbcCommit(this, connection, List.of(transactions)).run();
+        long now = clock.monotonicNanos();
+        long due = nextCleanupNanos.get();
+        if (now - due >= 0 && nextCleanupNanos.compareAndSet(due, now + CLEANUP_INTERVAL.toNanos())) {
+            Thread cleanup = new Thread(null, this::cleanUp, "pharos-transaction-table", 0, false);
+            cleanup.setDaemon(true);
+            cleanup.start();
+        }
+    }
+
+    private void cleanUp() {
+        try {
+            LOG.debug("expired transactions deleted rows=[{}]", deleteExpired());
+        } catch (SQLException | RuntimeException failure) {
+            LOG.warn("expired transactions not deleted table=[{}] reason=[{}]", table, failure.getMessage());
+        }
+    }
+
+    /**
      * Decides a transaction as a check does, on the caller's connection, so that it needs none from the pool.
      *
      * @param connection must be outside a transaction
@@ -139,10 +176,19 @@ public final class JdbcTransactionChecker implements TransactionChecker {
         return autoCommitted(connection, same -> rollBackUnlessRecorded(same, transactionId));
     }
 
+    /** Has the broker check the message until it expires, because an outage of the database can outlast any number of checks. */
+    @Override
+    public Message beginning(Message message) {
+        return message.withProperty(UnlimitedChecks.PROPERTY, "true");
+    }
+
     @Override
     public Outcome check(ReceivedMessage message) {
-        try {
-            return autoCommitted(connection -> check(connection, message));
+        try (Connection connection = database.getConnection()) {
+            NetworkTimeout timeout = NetworkTimeout.limit(connection);
+            try (timeout) {
+                return autoCommitted(connection, same -> check(same, message));
+            }
         } catch (SQLException failure) {
             throw new IllegalStateException("the table " + table + " cannot be used: " + failure.getMessage(), failure);
         }
@@ -176,8 +222,8 @@ public final class JdbcTransactionChecker implements TransactionChecker {
     }
 
     /**
-     * Deletes the rows that are older than the retention, and returns their number. Call it about once an hour. It deletes by
-     * primary key, because MySQL would lock every row and gap that a search by age examines.
+     * Deletes the rows that are older than the retention, and returns their number. Without {@link #commit}, call it about
+     * once an hour. It deletes by primary key, because MySQL would lock every row and gap that a search by age examines.
      */
     public int deleteExpired() throws SQLException {
         long beforeMillis = clock.wallMillis() - retentionMillis;

@@ -49,6 +49,10 @@ final class DeferredChecker implements SmartInitializingSingleton {
 
     private TransactionChecker.Outcome check(ReceivedMessage message) {
         TransactionChecker ready = checker;
-        return ready == null ? TransactionChecker.Outcome.UNKNOWN : ready.check(message);
+        if (ready == null) {
+            // Unlike UNKNOWN, this has the producer ask again even if the startup outlasts the broker's checks.
+            throw new IllegalStateException("the application is still starting; the check will be repeated");
+        }
+        return ready.check(message);
     }
 }

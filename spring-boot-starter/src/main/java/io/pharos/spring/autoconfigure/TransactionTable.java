@@ -133,9 +133,10 @@ final class TransactionTable implements TransactionChecker, SmartInitializingSin
                         + " Spring's AbstractRoutingDataSource, or put a shared schema before the name in"
                         + " pharos.producer.transaction-table"));
         maintain(databaseName);
-        return databaseName.equals(TableDatabases.DEFAULT)
-                ? message
-                : message.withProperty(ClientProperties.TRANSACTION_DATABASE, databaseName);
+        return table.beginning(
+                databaseName.equals(TableDatabases.DEFAULT)
+                        ? message
+                        : message.withProperty(ClientProperties.TRANSACTION_DATABASE, databaseName));
     }
 
     @Override

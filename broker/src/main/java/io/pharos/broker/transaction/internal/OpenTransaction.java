@@ -22,6 +22,9 @@ final class OpenTransaction {
     /** The hash of its group, topic and ordering key; 0 if it has no key, or was not due for a check yet. Not stored. */
     int orderingHash;
 
+    /** Whether it stays open after {@code transactionCheckMax} checks. False until it has had that many. Not stored. */
+    boolean outlastsMaxChecks;
+
     /** The number of delivered checks, and the time of the last. */
     record Checks(int count, long lastMillis) {}
 

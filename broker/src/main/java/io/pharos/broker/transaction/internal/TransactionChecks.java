@@ -7,6 +7,8 @@ import io.pharos.broker.schedule.internal.ScheduledWork;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.message.UnlimitedChecks;
+import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
@@ -52,7 +54,8 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     private final LogLimiter logLimiter;
     private final Deque<OpenTransaction> due = new ArrayDeque<>();
 
-    private final CheckOrder order = new CheckOrder(this::isUndecided);
+    /** A transaction that never gets a decision must not keep the later ones of its key unchecked until they expire. */
+    private final CheckOrder order = new CheckOrder(open -> isUndecided(open) && !open.outlastsMaxChecks);
 
     /** Delivered checks that the log does not count yet. */
     private final Queue<OpenTransaction> delivered = new ConcurrentLinkedQueue<>();
@@ -182,7 +185,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
         if (!isUndecided(open)) {
             return 0;
         }
-        boolean isExhausted = open.checks.count() >= settings.maxChecks() || isTooOld(open, transactions.maxAge());
+        boolean isExhausted = isTooOld(open, transactions.maxAge()) || isOutOfChecks(open, settings);
         if (isExhausted && !mayDiscard()) {
             if (open.nextCheckMillis(settings) > nowMillis) {
                 return 0;
@@ -206,6 +209,16 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
                     .thenRun(() -> delivered.add(open));
         }
         return half.size();
+    }
+
+    private boolean isOutOfChecks(OpenTransaction open, TransactionSettings settings) {
+        if (open.outlastsMaxChecks || open.checks.count() < settings.maxChecks()) {
+            return false;
+        }
+        MessageRecord half = transactions.read(open.half);
+        open.outlastsMaxChecks = half != null
+                && Boolean.parseBoolean(MessageProperties.get(half.properties(), UnlimitedChecks.PROPERTY));
+        return !open.outlastsMaxChecks;
     }
 
     private boolean isUndecided(OpenTransaction open) {
