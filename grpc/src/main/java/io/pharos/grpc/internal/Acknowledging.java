@@ -75,6 +75,10 @@ final class Acknowledging {
 
     private CompletableFuture<AckMessageResultEntry> ack(
             String group, String topic, AckMessageEntry entry, Caller caller) {
+        ClientSession session = sessions.find(caller);
+        if (session != null) {
+            session.pace().acknowledged(entry.getReceiptHandle());
+        }
         return CompletableFuture.completedFuture(entry.getReceiptHandle())
                 .thenApply(handle -> take(group, topic, handle, caller))
                 .thenCompose(receipt -> call(caller, receipt, receipt.ack())

@@ -73,6 +73,7 @@ final class ClientSession implements VerifiedConnection {
     private final long id;
     private final Renewals renewals;
     private final ConsumedTopics topics;
+    private final ReceivePace pace;
     private final Map<String, CompletableFuture<TelemetryCommand>> pending = new ConcurrentHashMap<>();
     private final SortedSet<String> producerGroups = new TreeSet<>();
     private final Set<String> halfMessageTopics = new HashSet<>();
@@ -105,6 +106,7 @@ final class ClientSession implements VerifiedConnection {
         caller = first.detached();
         sdk = first.sdk();
         topics = new ConsumedTopics(core.clock());
+        pace = new ReceivePace(core.clock());
         heardNanos = core.clock().monotonicNanos();
         renewals = new Renewals(allRenewals, core.clock(), this::extend);
     }
@@ -119,6 +121,10 @@ final class ClientSession implements VerifiedConnection {
 
     Renewals renewals() {
         return renewals;
+    }
+
+    ReceivePace pace() {
+        return pace;
     }
 
     ConsumedTopics topics() {

@@ -170,7 +170,7 @@ final class Receiving {
                     brokers,
                     caller,
                     terms,
-                    ordered ? maxMessages : request.getBatchSize(),
+                    ordered ? maxMessages : batchSize(request, caller, terms),
                     null,
                     PopMode.of(config).broadcast() ? sessions.of(caller).topics() : null);
         }
@@ -178,6 +178,21 @@ final class Receiving {
         boolean keepsOrder =
                 !request.getAutoRenew() || (ordered && !caller.sdk().has(Sdk.Bug.OVERTAKES_RETRIES));
         return TopicPops.ofLiteGroup(brokers, caller, terms, keepsOrder ? maxMessages : 1);
+    }
+
+    private int batchSize(ReceiveMessageRequest request, Caller caller, PopMessage terms) {
+        if (!isPaced(request)) {
+            return request.getBatchSize();
+        }
+        ClientSession session = sessions.find(caller);
+        return session == null
+                ? terms.maxMessages()
+                : (int) Math.min(request.getBatchSize(), session.pace().limit(terms.topic(), terms.invisibleMillis()));
+    }
+
+    /** A push consumer's messages are renewed, so they cannot expire while they wait for their turn. */
+    private static boolean isPaced(ReceiveMessageRequest request) {
+        return !request.getAutoRenew() && request.getBatchSize() > PopMessage.MAX_MESSAGES;
     }
 
     private long waitMillis(ReceiveMessageRequest request, Caller caller, @Nullable Deadline deadline) {
@@ -267,6 +282,13 @@ final class Receiving {
                 messages.add(message.build());
                 room -= messages.get(i).getSerializedSize();
                 traces.received(caller, receipts.get(i), messages.get(i));
+            }
+            ClientSession session = isPaced(request) ? sessions.find(caller) : null;
+            if (session != null) {
+                List<String> handles = messages.stream()
+                        .map(message -> message.getSystemProperties().getReceiptHandle())
+                        .toList();
+                session.pace().delivered(topic.getName(), handles);
             }
             return messages;
         }

@@ -73,6 +73,16 @@ class SdkBugsTest {
         return rig.connect(clientId, "x-mq-language", language, "x-mq-client-version", "5.1.1");
     }
 
+    private Channel connectSimpleConsumer() {
+        Channel client = connect("java", "JAVA");
+        HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
+                .setGroup(GROUP)
+                .setClientType(ClientType.SIMPLE_CONSUMER)
+                .build();
+        assertStatus(stub(client).heartbeat(heartbeat).getStatus(), Code.OK, "");
+        return client;
+    }
+
     private static ReceiveMessageRequest.Builder push(long waitMillis) {
         return receiveRequest(0, waitMillis).setAutoRenew(true);
     }
@@ -101,8 +111,24 @@ class SdkBugsTest {
     }
 
     @Test
-    void simpleConsumerGetsItsWholeBatchAndEachAcknowledgementHasItsOwnResult() {
-        Channel client = connect("java", "JAVA");
+    void slowSimpleConsumerGetsNoMoreThanFromApacheRocketMq() {
+        Channel client = connectSimpleConsumer();
+        sendMany(client, 70);
+
+        for (int expected : new int[] {32, 32, 6}) {
+            String[] handles = handles(receive(client, receiveRequest(60_000, 0).setBatchSize(500)));
+            assertThat(handles).hasSize(expected);
+            clock.skip(handles.length * 1_000L);
+            assertStatus(ack(client, handles).getStatus(), Code.OK, "");
+        }
+    }
+
+    @Test
+    void fastSimpleConsumerGetsItsWholeBatchAndEachAcknowledgementHasItsOwnResult() {
+        Channel client = connectSimpleConsumer();
+        sendMany(client, 32);
+        String[] timed = handles(receive(client, receiveRequest(LONG, 0)));
+        assertStatus(ack(client, timed).getStatus(), Code.OK, "");
         // Neither empty nor served receives may use up the permits for large ones.
         for (int i = 0; i < 20; i++) {
             assertThat(receive(client, receiveRequest(LONG, 0)).messages()).isEmpty();
