@@ -14,6 +14,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Responses: 0 with {@link Answer}, and {@link FellowNews} as the body. The response is signed if the peer has a
  * credential for that.
  *
+ * <p>In the body, {@code node} identifies the run, in 1 to 32 lower-case letters and digits. {@code decisions} is as in
+ * LIST_FENCES, plus lifted ({@code fenced} is false) and expired records: one per key, at most 5,000. {@code brokers}
+ * is omitted above 5,000. The caller ignores a response with a malformed entry or with its own {@code node}.
+ *
+ * <p>The caller persists each record whose stamp is later than its own for that key. A new stamp uses the clock if that
+ * is after the previous {@code millis}; otherwise it keeps {@code millis} and increments the counter. The only bounds
+ * are 13 digits for {@code millis} and 2^53 for the counter. A record is dropped 30 days after its expiry or the stamp
+ * of its lift.
+ *
+ * <p>With {@code peerAccessKey}, requests and responses have {@code AccessKey} and {@code Signature}. The signature is
+ * the Base64 HMAC-SHA1 of all other field values, in name order, and the body. Each request has a fresh random nonce.
+ * The caller checks the credential, {@code nonce} and {@code answers}.
+ *
  * @param nonce the response must repeat it, which prevents the replay of a signed response; null for none
  */
 public record GetDecisions(@Nullable String nonce) implements Request {

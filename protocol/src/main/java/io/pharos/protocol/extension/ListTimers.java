@@ -17,6 +17,8 @@ import java.util.List;
  *
  * <p>Response: 0; the body has a {@link TimerKey} and a record for each. An empty body ends the listing.
  *
+ * <p>A page has up to 512, and a key is two big-endian int64.
+ *
  * @param from the lowest key to list
  */
 public record ListTimers(TimerKey from) implements Request {

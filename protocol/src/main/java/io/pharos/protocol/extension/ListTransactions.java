@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Response: 0 with a JSON array of {@link Transaction}. An empty array ends the listing.
  *
+ * <p>A page has up to 1,000. A broker that serves this request has {@code pharosOpenTransactions} in its runtime
+ * statistics.
+ *
  * @param topic null for all topics
  * @param producerGroup null for all groups
  * @param from the lowest {@link Transaction#offset} to list

@@ -10,6 +10,8 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * <p>Response: 0 with a JSON array of {@link TraceEvent}, which is empty if there is no such message.
  *
+ * <p>Any replica responds. Code 17 means that the broker lacks the topic, and 604 that it has no key index.
+ *
  * @param isId whether {@code key} is a unique key or an offset id; otherwise it is one of the message's keys
  */
 public record TraceMessage(String topic, String key, boolean isId) implements Request {

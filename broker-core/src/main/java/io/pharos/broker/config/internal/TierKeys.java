@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The broker's keys for the second storage tier. */
+/** The broker's keys for tiered storage. */
 public final class TierKeys {
     /** As the URL, makes the master forget the tier. */
     public static final String OFF = "off";

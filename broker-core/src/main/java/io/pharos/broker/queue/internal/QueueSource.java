@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The one way in which consumers' requests read a queue. A second storage tier implements it too. Thread-safe. */
+/** The one way in which consumers' requests read a queue. Tiered storage implements it too. Thread-safe. */
 public interface QueueSource {
     /** For {@link #isWaiting}. */
     long ANY_OFFSET = -1;

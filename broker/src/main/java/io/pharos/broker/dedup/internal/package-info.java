@@ -1,4 +1,11 @@
-/** Deduplication: a message is stored once per id within its topic's window. */
+/**
+ * Deduplication: a message is stored once per id within its topic's window.
+ *
+ * <p>Deduplication is derived from the log. A send to a topic with a window marks its record ({@code Origin.DEDUP}),
+ * and each replica adds confirmed marked records to its own {@code IdIndex}. Until then the master holds a claim on the
+ * id, for which a repeat waits. The index has only hashes and offsets, so {@code Deduplicator} compares each candidate
+ * with its record. That also makes the entries of truncated records harmless.
+ */
 @NullMarked
 package io.pharos.broker.dedup.internal;
 

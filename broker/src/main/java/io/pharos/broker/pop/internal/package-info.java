@@ -1,6 +1,16 @@
 /**
  * Pop consumption. A delivered message has a lease until it is acknowledged. When the lease expires, the message is
  * delivered again from its place in the queue. {@code PopState} holds the confirmed leases, and changes only by log records.
+ *
+ * <p>Each change is conditional, such as "move the cursor if it is at 7", so a lost or concurrent change cannot give a
+ * message two holders. {@code PopLog} keeps one record in flight and batches the changes that arrive meanwhile.
+ *
+ * <p>Keys are derived. The state only adds the offsets that pops have passed over. A master's {@code KeyIndex} reads
+ * the unfinished messages in the order of the log, and {@code KeyTurns} admits the first ones of each key. A broadcast
+ * gives each client an <i>instance</i>, which has the cursors and leases that a group has.
+ *
+ * <p>A request costs far more than a message in it, so Pharos's client sends few: bulk pops, and batches of
+ * acknowledgements ({@code AckBatcher}).
  */
 @NullMarked
 package io.pharos.broker.pop.internal;

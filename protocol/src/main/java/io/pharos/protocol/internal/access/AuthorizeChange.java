@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * AUTHORIZE_CHANGE (31105): a name server or controller, which has no users, lets a broker decide on an operator's
  * request. The response is 0 if a user with the right has signed that request, and 16 with the reason if not.
  *
+ * <p>A denial has the field {@code denied=true}, and a broker without access control responds with 14. Only a server's
+ * credential may ask.
+ *
  * @param topic whose route the operator deletes, which needs Delete on it; null for Update on the cluster
  * @param signed the operator's request and address
  */

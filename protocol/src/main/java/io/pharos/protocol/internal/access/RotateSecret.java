@@ -13,6 +13,8 @@ import java.time.Duration;
 /**
  * ROTATE_SECRET (31102): sets a user's secret, which is the body. Repeating it only sets the end of the overlap again.
  *
+ * <p>Responses: 0; 16 for an unknown user.
+ *
  * @param overlapMillis how long the previous secret stays valid
  */
 public record RotateSecret(String user, String secret, long overlapMillis) implements DeclaredRequest {

@@ -14,6 +14,8 @@ import java.util.List;
  *
  * <p>Responses: 0; 14 while a replica lacks feature level 5; 17; 29 for an offset after the end of the queue.
  *
+ * <p>The body has up to 1,000 offsets, each a big-endian int64.
+ *
  * @param offsets of the messages in the queue; none to check only that the request would be accepted
  */
 public record DropDeadLetters(String group, int queueId, List<Long> offsets) implements DeclaredRequest {

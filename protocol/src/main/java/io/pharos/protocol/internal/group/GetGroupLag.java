@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Responses: 0 with a JSON array of {@link Queue}s, and a {@link #header}.
  *
+ * <p>The lag is the sum of {@code unconsumed} in the state {@code OWED}. The field {@code hasPopConsumers} is true
+ * while a connection that has sent a bulk pop for the group is open.
+ *
  * @param topic the topic to report even if the group does not consume it; null for those that it consumes, and its retry topics
  */
 public record GetGroupLag(

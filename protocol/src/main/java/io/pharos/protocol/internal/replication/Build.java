@@ -13,6 +13,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The build that a Pharos server runs.
  *
+ * <p>Servers report it in these places. One that reports nothing has level 1.
+ *
+ * <ul>
+ *   <li>Ext fields of the responses to LIST_FENCES and CONTROLLER_GET_METADATA_INFO (1005): {@code pharosVersion},
+ *       {@code pharosFeatureLevel}
+ *   <li>A broker's runtime info (28): The same, and {@code pharosGroupFeatureLevel}
+ *   <li>The response to LIST_FENCES, and the runtime info: {@code pharosFailingJobs} has a line for each failing
+ *       background job, if there is any
+ *   <li>CONTROLLER_GET_SYNC_STATE_DATA (1006): {@code pharosAllGroups=true} asks for every group that the controller
+ *       knows
+ *   <li>The response to CONTROLLER_GET_SYNC_STATE_DATA (1006): {@code pharosGroupFeatureLevel} for each group, and the
+ *       last {@code pharosFeatureLevel} of each replica
+ *   <li>The end of OPEN_REPLICATION: The slave's level (4 bytes) and version. A slave below the group's level gets code
+ *       16.
+ *   <li>The end of REPLICA_HEARTBEAT: The replica's level and version, and the level that its log uses
+ *   <li>The end of that response: The level of the group and of each member, 4 bytes each
+ * </ul>
+ *
+ * <p>Readers of these binary bodies ignore trailing bytes. The controller's Raft log and snapshots carry the levels in
+ * the same way, so controllers of different builds can share them.
+ *
  * @param version the release and the commit, such as {@code 1.0.0+1a2b3c4d}; builds before 1.0.0 have no commit
  * @param featureLevel the highest level of replicated state that it understands
  */

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_STORAGE_STATUS (31180): what a replica stores, and for how long. The response's body is a {@link StorageStatus}.
  *
+ * <p>A retention of 876,000 hours has no end.
+ *
  * @param topic limits the topics to this one; null for all
  * @param maxTopics the largest ones are listed; 0 saves measuring them
  */

@@ -10,6 +10,8 @@ import java.util.List;
 /**
  * VERIFY_TIER (31181): compares a replica's catalog with tiered storage, and changes nothing.
  *
+ * <p>The code is 1 while another verification runs.
+ *
  * @param deep whether every block is read and checked, and not only each object's size
  */
 public record VerifyTier(boolean deep) implements HeaderRequest {

@@ -1,4 +1,4 @@
-/** The second storage tier: packs in an object store, their catalog, and reads from them. */
+/** Tiered storage: packs in an object store, their catalog, and reads from them. */
 @NullMarked
 package io.pharos.store.internal.tier;
 

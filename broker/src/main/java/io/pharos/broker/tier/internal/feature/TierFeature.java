@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The second storage tier. A broker without one gets no thread, and loads no client. */
+/** Tiered storage. A broker without it gets no thread, and loads no client. */
 public final class TierFeature implements Feature {
     private static final Duration PERIOD = Duration.ofMillis(200);
 
