@@ -1,6 +1,7 @@
 package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.DeleteTopicInBroker;
@@ -268,6 +269,39 @@ class FailoverTest {
 
         assertThat(group.rig.ask(slave, new GetMaxOffset("T", 0, true)).ext().get("offset"))
                 .isEqualTo("0");
+    }
+
+    @Test
+    void replicaWithoutItsControllerKeysDoesNotStartBesideTheMaster() throws Exception {
+        List<Broker> replicas = replicas(2);
+        group.sendUntilStored(replicas.get(0), "before");
+        replicas.get(1).close();
+
+        assertThatThrownBy(() -> group.start(2, "enableControllerMode", "false"))
+                .hasMessageContaining("set enableControllerMode=true");
+
+        Broker slave = group.start(2);
+        group.awaitSlaves(replicas.get(0), 1);
+        await().untilAsserted(() -> assertThat(group.problem(slave)).isEmpty());
+    }
+
+    @Test
+    void messagesOfAFixedMasterSurviveItsReturnToTheController() throws Exception {
+        List<Broker> replicas = replicas(3);
+        group.sendUntilStored(replicas.get(0), "before");
+        replicas.get(2).close();
+        group.sendUntilStored(replicas.get(0), "elected");
+        String[] alone = {"enableControllerMode", "false", "namesrvAddr", ""};
+        try (Broker fixed = group.start(3, alone)) {
+            group.sendUntilStored(fixed, "alone");
+        }
+
+        try (Broker returned = group.start(3)) {
+            await().untilAsserted(
+                            () -> assertThat(group.problem(returned)).asString().contains("no epoch in common"));
+        }
+
+        assertThat(group.bodies(group.start(3, alone))).containsExactly("before", "alone");
     }
 
     @Test

@@ -35,7 +35,7 @@ public final class ReplicaFiles {
     /** Loads the files, and durably starts a new incarnation. */
     public ReplicaFiles(Path directory, ReplicaLog log, FileOps ops, Clock clock) throws IOException {
         identity = GenerationalFile.sealed(directory.resolve("identity"), GENERATIONS, ops);
-        GenerationalFile epochFile = GenerationalFile.sealed(directory.resolve("epochs"), GENERATIONS, ops);
+        GenerationalFile epochFile = epochFile(directory, ops);
         GenerationalFile.Loaded loadedIdentity = identity.load();
         GenerationalFile.Loaded loadedEpochs = epochFile.load();
         Stored before = loadedIdentity
@@ -45,13 +45,7 @@ public final class ReplicaFiles {
                         ByteBuffer.wrap(bytes),
                         in -> new Stored(in.readUTF(), in.readLong(), in.readLong())))
                 .orElseGet(() -> new Stored(UUID.randomUUID().toString(), 0, RUNNING));
-        epochs = new EpochHistory(
-                loadedEpochs
-                        .content()
-                        .map(bytes ->
-                                Wire.decode("epochs", ByteBuffer.wrap(bytes), in -> Wire.readList(in, Epoch::read)))
-                        .orElse(List.of()),
-                list -> epochFile.write(Wire.encode(list, (all, out) -> Wire.writeList(all, out, Epoch::write))));
+        epochs = history(epochFile, loadedEpochs);
         if (log.end() == log.start()) {
             epochs.forget();
         }
@@ -66,6 +60,26 @@ public final class ReplicaFiles {
         // The clock keeps it growing when a store is restored from a backup.
         incarnation = Math.max(before.incarnation + 1, clock.wallMillis());
         write(RUNNING);
+    }
+
+    /** Loads only the epochs. A store that has never been in controller mode has none. */
+    public static EpochHistory epochsIn(Path directory, FileOps ops) throws IOException {
+        GenerationalFile file = epochFile(directory, ops);
+        return history(file, file.load());
+    }
+
+    private static GenerationalFile epochFile(Path directory, FileOps ops) {
+        return GenerationalFile.sealed(directory.resolve("epochs"), GENERATIONS, ops);
+    }
+
+    private static EpochHistory history(GenerationalFile epochFile, GenerationalFile.Loaded loadedEpochs) {
+        return new EpochHistory(
+                loadedEpochs
+                        .content()
+                        .map(bytes ->
+                                Wire.decode("epochs", ByteBuffer.wrap(bytes), in -> Wire.readList(in, Epoch::read)))
+                        .orElse(List.of()),
+                list -> epochFile.write(Wire.encode(list, (all, out) -> Wire.writeList(all, out, Epoch::write))));
     }
 
     public ReplicaHeartbeat.Identity identity(BrokerIdentity self, int minInSync, int timeoutMillis) {

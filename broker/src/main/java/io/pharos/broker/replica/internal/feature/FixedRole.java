@@ -1,11 +1,14 @@
 package io.pharos.broker.replica.internal.feature;
 
+import io.pharos.base.FileOps;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.failover.internal.ReplicaFiles;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.replication.internal.ClassicMaster;
+import io.pharos.broker.replication.internal.EpochHistory;
 import io.pharos.broker.replication.internal.FixedAcks;
 import io.pharos.broker.replication.internal.FixedSlave;
 import io.pharos.broker.replication.internal.GroupDirectory;
@@ -22,6 +25,7 @@ import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -50,6 +54,7 @@ final class FixedRole implements RoleMode {
     private final BrokerConfig config;
     private final StorageFeature storage;
     private final GroupDirectory directory;
+    private final Path replicaFiles;
     private volatile FixedAcks acks;
     private volatile @Nullable FixedSlave slave;
     private volatile @Nullable Promotion promotion;
@@ -59,7 +64,8 @@ final class FixedRole implements RoleMode {
     private boolean refusing;
     private volatile @Nullable HaListener listener;
 
-    FixedRole(ReplicationFeature replication, KnownSlaves known) {
+    FixedRole(ReplicationFeature replication, KnownSlaves known, Path replicaFiles) {
+        this.replicaFiles = replicaFiles;
         this.replication = replication;
         config = replication.config.get();
         storage = replication.storage;
@@ -87,6 +93,7 @@ final class FixedRole implements RoleMode {
             if (promotion != null) {
                 refuseIfReplaced();
             }
+            leaveControllerMode();
             lead();
         } else {
             replication.snapshots.resume();
@@ -98,16 +105,43 @@ final class FixedRole implements RoleMode {
      * the way back, or a slave that was promoted by hand.
      */
     private void refuseIfReplaced() throws IOException {
-        String master = directory.master();
-        if (master != null
-                && !master.equals(config.address())
-                && ApacheMaster.isInService(master, replication.context.peers())) {
+        String master = otherMaster();
+        if (master != null) {
             throw new IOException("this broker became the master of "
                     + config.identity().name()
                     + " by a migration, but the broker at " + master + " serves the group now. To"
                     + " follow it, start this broker with an empty directory. If it lacks this broker's messages, stop"
                     + " it first");
         }
+    }
+
+    /**
+     * A fixed master's records belong to no epoch. If its store kept its epochs, a return to the controller would truncate those
+     * records as unacknowledged, or take them for the elected master's.
+     */
+    private void leaveControllerMode() throws IOException {
+        EpochHistory epochs = ReplicaFiles.epochsIn(replicaFiles, FileOps.system());
+        if (epochs.all().isEmpty()) {
+            return;
+        }
+        String master = otherMaster();
+        if (master != null) {
+            throw new IOException("this store belongs to a replica in controller mode, and the broker at " + master
+                    + " is the master of " + config.identity().name()
+                    + "; set enableControllerMode=true and controllerAddr, or stop that broker first");
+        }
+        LOG.warn("store leaves controller mode, and cannot follow its former replicas again");
+        epochs.forget();
+    }
+
+    /** The address of another broker that serves the group as its master; null for none. */
+    private @Nullable String otherMaster() {
+        String master = directory.master();
+        return master != null
+                        && !master.equals(config.address())
+                        && ApacheMaster.isInService(master, replication.context.peers())
+                ? master
+                : null;
     }
 
     private void lead() throws IOException {

@@ -169,7 +169,7 @@ public final class ReplicationFeature implements Feature {
             KnownSlaves known = new KnownSlaves(directory.resolve("slaves"));
             levels = new ReplicaLevels(storage.state().level(), controlled ? slave -> {} : known::remember);
             handlers = new MasterHandlers(start.identity().name(), threads.io, sender, export, admission, levels);
-            mode = controlled ? new ControlledRole(this, directory) : new FixedRole(this, known);
+            mode = controlled ? new ControlledRole(this, directory) : new FixedRole(this, known, directory);
         } catch (IOException | RuntimeException failure) {
             endThreads();
             throw failure;
