@@ -119,6 +119,38 @@ class StoreClaimsTest {
         assertThat(master("b", "a:1", FIRST).remark()).contains("pharos undrain b");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void supersededStoreIsRefusedUntilItIsAdmitted(boolean wasOutdated) throws Exception {
+        master("a", "a:1", FIRST);
+        rig.call(new UnregisterBroker("a", "a:1", "c", 0));
+        if (wasOutdated) {
+            rig.call(new ChangeBrokerRoster("a", State.OUTDATED, null));
+        }
+        assertThat(master("a", "a:1", SECOND).code()).isZero();
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        rig.call(new UnregisterBroker("a", "a:1", "c", 0));
+        rig.restart();
+
+        assertThat(master("a", "elsewhere:1", FIRST).remark()).contains("has continued with another store");
+        assertThat(master("a", "a:1", SECOND).code()).isZero();
+        assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
+
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(master("a", "a:1", FIRST).code()).isZero();
+    }
+
+    /** Never regenerate the file. */
+    @Test
+    void storedSupersededStoresKeepTheirMeaning() throws Exception {
+        try (InputStream pinned = getClass().getResourceAsStream("/formats/brokers-superseded.json")) {
+            byte[] bytes = pinned.readAllBytes();
+            BrokerRoster roster = BrokerRoster.decode(ByteBuffer.wrap(bytes));
+            assertThat(roster.groups().get(0).master().superseded()).containsExactly(FIRST, SECOND);
+            assertThat(roster.encode()).isEqualTo(bytes);
+        }
+    }
+
     @Test
     void fenceFollowsARename() throws Exception {
         master("a", "a:1", FIRST);
@@ -138,6 +170,21 @@ class StoreClaimsTest {
         rig.call(new UnregisterBroker("a", "a:1", "c", 0));
         assertThat(master("b", "b:1", FIRST).ext().get(StoreId.CHANGE)).isNotNull();
         assertThat(members()).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void diskThatAnotherGroupHadByMistakeReturnsToItsOwn(int id) throws Exception {
+        master("a", "a:10", FIRST);
+        master("b", "b:10", SECOND);
+        master("b", "b:10", "3".repeat(16));
+        assertThat(rig.call(registration("a", id, "a:1" + id, StoreClaim.of(SECOND)))
+                        .code())
+                .isZero();
+
+        assertThat(master("b", "b:10", SECOND).code()).isZero();
+        assertThat(roster().groups().get(1).lostStore()).isNull();
+        assertThat(roster().groups().get(0).stores()).doesNotContainKey(1L);
     }
 
     @Test
@@ -184,7 +231,8 @@ class StoreClaimsTest {
                     .singleElement()
                     .returns("c/old", RosterEntry::formerName)
                     .returns(
-                            new RosterEntry.MasterStore("00000000000000aa", "a:1", 3, true, "00000000000000cc", 5),
+                            new RosterEntry.MasterStore(
+                                    "00000000000000aa", "a:1", 3, true, "00000000000000cc", 5, List.of()),
                             RosterEntry::master);
             assertThat(roster.encode()).isEqualTo(bytes);
         }

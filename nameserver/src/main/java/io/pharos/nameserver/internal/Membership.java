@@ -73,6 +73,11 @@ public final class Membership {
                 && Names.addressProblem(broker.address()) == null) {
             renames.resolve(applicant);
         }
+        Optional<RosterEntry> successor =
+                roster.find(name).filter(group -> SupersededStores.contains(group, applicant.claim()));
+        if (successor.isPresent()) {
+            throw refuseSuperseded(applicant, successor.get());
+        }
         RosterEntry outdated = roster.find(name)
                 .filter(group -> group.state() == RosterEntry.State.OUTDATED)
                 .orElse(null);
@@ -103,6 +108,32 @@ public final class Membership {
                 applicant.connection().id(),
                 content.dataVersion().stateVersion());
         return result;
+    }
+
+    /**
+     * An old disk in place of the present one makes the group outdated, so that the tools can bring it up to date. An old machine
+     * elsewhere must not do that, or it would lock the group out during a restart.
+     */
+    private RequestFailed refuseSuperseded(Applicant applicant, RosterEntry group) {
+        BrokerIdentity broker = applicant.broker();
+        if (group.state() != RosterEntry.State.OUTDATED) {
+            boolean isInPlace = group.state() == RosterEntry.State.RETIRED
+                    || group.replicas().containsValue(broker.address());
+            if (!isInPlace
+                    || !renames.runningElsewhere(group.name(), broker.address()).isEmpty()) {
+                String name = Quoted.bounded(group.name());
+                return new RequestFailed(
+                        ResponseCode.NO_PERMISSION,
+                        "broker group " + name
+                                + " has continued with another store, and this one may have revoked rights;"
+                                + " start this broker with an empty directory. To return to this store, stop the group and run"
+                                + " 'pharos broker remove " + name + "'");
+            }
+            applicant.requireOwner().accept(group.name());
+            var unused = roster.change(new ChangeBrokerRoster(group.name(), RosterEntry.State.OUTDATED, null));
+            routes.rosterChanged().toCompletableFuture().join();
+        }
+        return outdatedGroups.refuse(broker);
     }
 
     /** Whether a master's store takes the place of another one. Call it before the registration records the store. */

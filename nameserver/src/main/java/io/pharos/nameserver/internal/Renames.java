@@ -75,6 +75,7 @@ final class Renames {
         RosterEntry own = roster.find(broker.brokerName()).orElse(null);
         // This includes the copies that Pharos 1.1 has accepted, which have messages of their own by now.
         if (store == null
+                || (own != null && own.hasLost(store))
                 || (own != null && own.lostStore() == null && own.stores().containsValue(store))) {
             return;
         }
@@ -146,7 +147,7 @@ final class Renames {
         }
     }
 
-    private List<String> runningElsewhere(String name, String address) {
+    List<String> runningElsewhere(String name, String address) {
         Group group = routes.group(name);
         return group == null
                 ? List.of()

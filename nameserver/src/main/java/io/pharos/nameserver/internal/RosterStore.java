@@ -127,7 +127,7 @@ public final class RosterStore {
             if (entry.state() != State.OUTDATED) {
                 stores.keySet().retainAll(replicas.keySet());
                 stores.values().remove(store);
-                stores.compute(id, (same, before) -> store);
+                stores.compute(id, (same, before) -> id != 0 && belongsToAnother(broker, store) ? null : store);
             }
             entry = entry.with(replicas, stores, entry.lostStore());
         }
@@ -138,6 +138,13 @@ public final class RosterStore {
         if (!entry.equals(known)) {
             put(entry.after(known, clock.wallMillis()));
         }
+    }
+
+    /** A slave with another group's disk must not make that disk look like a clone when it returns to its own group. */
+    private boolean belongsToAnother(BrokerIdentity broker, @Nullable String store) {
+        return groups.values().stream()
+                .filter(group -> !group.name().equals(broker.brokerName()))
+                .anyMatch(group -> group.stores().containsValue(store) || group.hasLost(store));
     }
 
     private RosterEntry withMaster(RosterEntry group, Registrant master) {
@@ -171,7 +178,7 @@ public final class RosterStore {
             stores.keySet().removeIf(id -> id.equals(change.removedReplica()));
             RosterEntry next = before.with(replicas, stores, before.lostStore());
             State state = change.state();
-            next = state == null ? next : next.in(state);
+            next = state == null ? next : next.in(state).withMaster(SupersededStores.afterChange(before, state));
             if (change.missedChange()) {
                 next = next.state() == State.MEMBER ? next.withMissedChange(true) : next.in(State.OUTDATED);
             }

@@ -7,6 +7,7 @@ import io.pharos.protocol.internal.roster.RosterEntry.MasterStore;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,14 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
             change = isRestoreOf(last) ? "" : changeAfter(last);
             changedMillis = nowMillis;
         }
-        return new MasterStore(store, registrant.broker().address(), origin(), false, change, changedMillis);
+        return new MasterStore(
+                store,
+                registrant.broker().address(),
+                origin(),
+                false,
+                change,
+                changedMillis,
+                SupersededStores.afterRegistration(group, store));
     }
 
     /** The store whose messages are unavailable after this registration; null for none. */
@@ -56,7 +64,7 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
         String recorded = group.stores().get(0L);
         return group.master() != null || recorded == null
                 ? group.master()
-                : new MasterStore(recorded, group.replicas().getOrDefault(0L, ""), 0, false, "", 0);
+                : new MasterStore(recorded, group.replicas().getOrDefault(0L, ""), 0, false, "", 0, List.of());
     }
 
     private boolean replaces(MasterStore last) {

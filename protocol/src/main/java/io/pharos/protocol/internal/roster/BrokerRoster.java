@@ -37,8 +37,8 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates,
         }
 
         public String remedy() {
-            return "start it with an empty directory and run 'pharos broker add " + Quoted.bounded(name)
-                    + "'; to rename a group, stop all its brokers first";
+            return "if it has the wrong disk, mount its own; otherwise start it with an empty directory and run 'pharos broker add "
+                    + Quoted.bounded(name) + "'; to rename a group, stop all its brokers first";
         }
     }
 
@@ -112,6 +112,9 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates,
             json.writeBooleanField("storeGivenUp", master.isGivenUp());
             json.writeStringField("storeChange", master.change());
             json.writeNumberField("storeChangeMillis", master.changedMillis());
+            if (!master.superseded().isEmpty()) {
+                json.writeStringField("supersededStores", String.join(" ", master.superseded()));
+            }
         }
         if (group.formerName() != null) {
             json.writeStringField("formerName", group.formerName());
@@ -212,7 +215,10 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates,
                     Json.parse(WHAT, text("logOrigin")),
                     text("storeGivenUp").equals("true"),
                     text("storeChange"),
-                    Json.parse(WHAT, text("storeChangeMillis")));
+                    Json.parse(WHAT, text("storeChangeMillis")),
+                    scalars.containsKey("supersededStores")
+                            ? List.of(text("supersededStores").split(" ", -1))
+                            : List.of());
         }
 
         Clone refusedClone() {

@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.roster;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -56,11 +57,22 @@ public record RosterEntry(
      * @param origin see {@link StoreClaim}
      * @param isGivenUp whether the group was retired since, so that another store is no loss
      * @param change the id of the change that brought this store's log; empty for none
+     * @param superseded the ids of earlier stores that may have revoked rights or deleted topics, the latest first
      */
     public record MasterStore(
-            String id, String address, long origin, boolean isGivenUp, String change, long changedMillis) {
+            String id,
+            String address,
+            long origin,
+            boolean isGivenUp,
+            String change,
+            long changedMillis,
+            List<String> superseded) {
         public MasterStore givenUp() {
-            return new MasterStore(id, address, origin, true, change, changedMillis);
+            return new MasterStore(id, address, origin, true, change, changedMillis, superseded);
+        }
+
+        public MasterStore withSuperseded(List<String> stores) {
+            return new MasterStore(id, address, origin, isGivenUp, change, changedMillis, stores);
         }
     }
 
@@ -72,6 +84,10 @@ public record RosterEntry(
     /** An entry without stores. */
     public RosterEntry(String name, String cluster, State state, long stamp, SortedMap<Long, String> replicas) {
         this(name, cluster, state, stamp, replicas, new TreeMap<>(), null, 0, false, null, null);
+    }
+
+    public boolean hasLost(@Nullable String store) {
+        return lostStore != null && lostStore.id.equals(store);
     }
 
     /** In another state, which also accepts the master's store. */
