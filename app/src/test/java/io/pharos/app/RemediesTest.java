@@ -111,6 +111,15 @@ class RemediesTest {
                 }),
                 new Row("clerk (only on b)", "broker copy-metadata", () -> ok("user create clerk -b b")),
                 new Row(
+                        "clerk (only on b)",
+                        "broker add",
+                        () -> {
+                            stop("b");
+                            cluster.fails(signed("user delete clerk -y"));
+                            launch("b");
+                        },
+                        () -> assertThat(cluster.ok(signed("user list"))).doesNotContain("clerk")),
+                new Row(
                         "[left_topic] mover",
                         "group forget",
                         this::leaveTopic,

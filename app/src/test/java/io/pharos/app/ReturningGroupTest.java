@@ -145,6 +145,50 @@ class ReturningGroupTest {
         assertThat(cluster.ok("user list")).doesNotContain("shop");
     }
 
+    private void startBWithoutItsDisk() throws Exception {
+        cluster.startBroker("unmounted", SERVERS, "brokerName=b");
+    }
+
+    private void stopBWithoutItsDisk() {
+        cluster.stopBroker("unmounted");
+        await().until(() -> !Roster.read(a.client()).registered().contains("b"));
+    }
+
+    @Test
+    void changeThatMissesAnUnmountedDiskIsNoSuccess() throws Exception {
+        TestCluster.send(b, "orders", "kept");
+        stopB();
+        startBWithoutItsDisk();
+
+        assertThat(cluster.fails("topic delete orders -y")).contains("nothing was changed", "--accept-store");
+        assertThat(cluster.fails("user delete shop -y")).contains("a ok deleted", "b runs without its earlier store");
+        ok("broker add b");
+        stopBWithoutItsDisk();
+        b = cluster.startBroker("b", SERVERS);
+
+        assertThat(cluster.run("doctor").out()).contains("b: has missed changes: delete user shop");
+        ok("broker add b");
+        assertThat(cluster.ok("user list")).doesNotContain("shop");
+        assertThat(TestCluster.read(b, "orders", 0)).hasSize(1);
+    }
+
+    @Test
+    void startWithoutTheDiskDoesNotAdmitAnOutdatedStore() throws Exception {
+        TestCluster.send(b, "orders", "kept");
+        stopB();
+        ok("broker remove b -y", "user delete shop -y");
+        startBWithoutItsDisk();
+        stopBWithoutItsDisk();
+        // The old store returns at another address.
+        ok("broker remove b -y");
+        startRefused();
+
+        ok("undrain b");
+
+        assertThat(cluster.ok("user list")).doesNotContain("shop");
+        assertThat(TestCluster.read(b, "orders", 0)).hasSize(1);
+    }
+
     @Test
     void synchronousMasterReturnsWithItsSlave() throws Exception {
         String[] slave = {SERVERS, "brokerName=b", "brokerId=1", "brokerRole=SLAVE"};

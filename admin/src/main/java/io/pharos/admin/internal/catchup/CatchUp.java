@@ -282,7 +282,11 @@ public final class CatchUp {
 
     /** A group that is still drained keeps the record of that. A new store under a drained group's name must not inherit its fence. */
     private String finish() {
-        target.missed().clearChanges();
+        // The records are for the earlier store, as long as that may return.
+        if (flags.contains(Flag.ACCEPT_STORE)
+                || members.find(name()).map(RosterEntry::lostStore).isEmpty()) {
+            target.missed().clearChanges();
+        }
         if (!target.isServing() && Permissions.canWrite(target.broker().permission())) {
             target.missed().clearDrained();
             new FenceAdmin(members.client()).liftDrainFence(name());

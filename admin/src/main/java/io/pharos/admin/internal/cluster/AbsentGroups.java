@@ -34,7 +34,11 @@ final class AbsentGroups {
     /** A revocation is recorded first, because it may end the caller's right to do so. It is never refused. */
     void beforeChange() {
         Stream<String> retired = absent.stream().filter(members::isRetired);
+        List<String> replaced = members.withReplacedStore(survey.reach());
         if (plan.removesMessages()) {
+            if (!replaced.isEmpty()) {
+                throw AdminException.rejected("nothing was changed, because " + replacedStore(replaced.get(0)));
+            }
             // The first removal that a group misses has reached every name server.
             retired.filter(name -> !members.isOutdated(name)
                             || !MissedChanges.read(members, name).hasRemovals())
@@ -50,7 +54,18 @@ final class AbsentGroups {
                     .ifPresent(name -> uninformedNameServer(name)
                             .ifPresent(problem -> failures.add(new Outcome(name, false, problem))));
             absent.forEach(this::record);
+            for (String name : replaced) {
+                record(name);
+                failures.add(new Outcome(name, false, replacedStore(name)));
+            }
         }
+    }
+
+    private static String replacedStore(String name) {
+        return name
+                + " runs without its earlier store, which would undo this change when it returns; restart it with that store,"
+                + " or if that is lost, run 'pharos broker add " + name
+                + " --accept-store'. Then run this command again";
     }
 
     /** Any other change is recorded only once a broker has made it, because a returning group repeats it. */

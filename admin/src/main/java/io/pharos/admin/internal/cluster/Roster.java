@@ -226,8 +226,24 @@ public record Roster(
 
     /** The members and the retired groups of a scope that have no registered replica. */
     Stream<RosterEntry> absent(Scope scope) {
+        return groupsOf(scope).filter(group -> !registrations.containsKey(group.name()));
+    }
+
+    /** The running groups of a scope whose real store may return. A cluster's only group has no other to catch up with. */
+    List<String> withReplacedStore(Scope scope) {
+        return groupsOf(scope)
+                .filter(group -> group.lostStore() != null && registrations.containsKey(group.name()))
+                .filter(group -> groups.values().stream()
+                                .filter(other -> other.state() == State.MEMBER
+                                        && other.cluster().equals(group.cluster()))
+                                .count()
+                        > 1)
+                .map(RosterEntry::name)
+                .toList();
+    }
+
+    private Stream<RosterEntry> groupsOf(Scope scope) {
         return groups.values().stream()
-                .filter(group -> !registrations.containsKey(group.name()))
                 .filter(group -> scope.brokers().isEmpty()
                         && (scope.cluster() == null || scope.cluster().equals(group.cluster())));
     }

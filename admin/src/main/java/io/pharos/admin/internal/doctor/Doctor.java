@@ -92,7 +92,7 @@ public final class Doctor {
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(responding, broker -> examineMaster(broker, requireNonNull(masters.get(broker))));
         examined.value().values().forEach(findings::addAll);
-        Partial<List<Finding>> access = AccessChecks.examine(client, responding);
+        Partial<List<Finding>> access = AccessChecks.examine(client, cluster.roster(), responding);
         findings.addAll(access.value());
         findings.addAll(examineReplication(cluster));
         findings.addAll(NetworkChecks.examine(cluster));
