@@ -161,6 +161,23 @@ class DrainTest {
     }
 
     @Test
+    void statusIgnoresWhatTheLatestDrainIgnores() throws Exception {
+        replacement();
+        send(old, "orders", "unconsumed");
+        cluster.ok("drain old -y --ignore-group billing");
+        assertThat(cluster.ok("kv get PHAROS_DRAIN old -o json")).containsPattern("\"\\d{13} billing +\"");
+        assertThat(cluster.expect(0, "drain status old").err()).contains("ignored: group billing");
+
+        cluster.fails("drain old -y --deadline 0s");
+        assertThat(cluster.fails("drain status old")).contains("--ignore-group billing");
+
+        cluster.ok("drain old -y --ignore-group billing");
+        cluster.ok("undrain old");
+        cluster.ok("fence set old --reason drain -y");
+        assertThat(cluster.fails("drain status old")).contains("--ignore-group billing");
+    }
+
+    @Test
     void undrainEndsARunningDrain() {
         send(old, "orders", "unconsumed");
         AtomicInteger steps = new AtomicInteger();

@@ -74,7 +74,7 @@ public final class KvAdmin {
                 address -> !table(address, namespace).containsKey(key));
     }
 
-    Map<String, String> table(String address, String namespace) {
+    public Map<String, String> table(String address, String namespace) {
         return client.find(address, new GetKvListByNamespace(namespace), ResponseCode.QUERY_NOT_FOUND, KvTable::decode)
                 .map(KvTable::table)
                 .orElseGet(TreeMap::new);

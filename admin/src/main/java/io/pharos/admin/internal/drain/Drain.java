@@ -58,6 +58,8 @@ public final class Drain {
     /** Whether the last check has found that somebody has made the read-only broker writable. */
     private boolean isUndone;
 
+    private boolean hasRecordedOptions;
+
     /**
      * A snapshot with nothing pending, after which only handed-over messages have become due. Consumers need to reach
      * only its queue ends: Apache RocketMQ keeps delivering such duplicates, so the lag might never be zero.
@@ -106,7 +108,7 @@ public final class Drain {
     public DrainStatus run(Duration deadline, Consumer<DrainStatus> progress) throws InterruptedException {
         requireAllowed(DrainPlan.checkForGood(broker));
         boolean isRepeated = !Permissions.canWrite(broker.permission());
-        DrainStatus status = poll(this::step, last -> last.safeToStop() || isUndone, deadline, progress);
+        DrainStatus status = poll(this::stepAndRecord, last -> last.safeToStop() || isUndone, deadline, progress);
         if (isUndone) {
             // The last step may have overlapped with the undo.
             stopWrite.liftDrainFences();
@@ -134,6 +136,12 @@ public final class Drain {
     /** Checks once, stops writes wherever they are possible, and hands over. Throws if a change is not permitted. */
     public DrainStatus step() {
         return check(true);
+    }
+
+    private DrainStatus stepAndRecord() {
+        DrainStatus status = step();
+        hasRecordedOptions = hasRecordedOptions || new IgnoredByDrain(broker).store(options);
+        return status;
     }
 
     /** Without the record, which needs the right to list users, a return repeats only the changes that commands have recorded. */

@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
+import io.pharos.admin.internal.drain.IgnoredByDrain;
 import io.pharos.admin.internal.drain.StopWrite;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -36,7 +37,7 @@ final class DrainStatusCommand extends ClientCommand {
         for (BrokerClient draining : brokers.value()) {
             try (ProgressView progress =
                     ProgressView.open(output(), environment(), commandLine().getOut())) {
-                statuses.add(new Drain(draining, options).status(progress::update));
+                statuses.add(new Drain(draining, new IgnoredByDrain(draining).addTo(options)).status(progress::update));
             }
         }
         int code = output().report("brokers", new Partial<>(statuses, brokers.failures()), all -> {

@@ -10,6 +10,7 @@ import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
+import io.pharos.admin.internal.drain.IgnoredByDrain;
 import io.pharos.admin.internal.drain.Undrain;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -101,7 +102,11 @@ final class Drains implements AutoCloseable {
                 .asMap()
                 .computeIfPresent(broker.ref(), (ref, known) -> known.fences().containsAll(fences) ? known : null);
         Observer observer = observers.get(
-                broker.ref(), ref -> observer(new Drain(new BrokerClient(client, ref), DEFAULT_OPTIONS), fences, null));
+                broker.ref(),
+                ref -> observer(
+                        new Drain(new BrokerClient(client, ref), new IgnoredByDrain(broker).addTo(DEFAULT_OPTIONS)),
+                        fences,
+                        null));
         return new View(false, observer.status().get(), observer.problem());
     }
 
