@@ -66,6 +66,11 @@ final class GroupPositions implements Positions {
     }
 
     @Override
+    public long firstLossSince(long millis) {
+        return generations.history().firstLossSince(millis);
+    }
+
+    @Override
     public String generation(String topic) {
         return generations.history().generation(topic);
     }

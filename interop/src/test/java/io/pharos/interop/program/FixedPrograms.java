@@ -183,13 +183,16 @@ final class FixedPrograms {
     static Batch withNewStores() {
         return new Batch(
                 Topology.ONE_GROUP,
-                Stream.of(JAVA_4_9_7, JAVA_5_5_0)
+                Stream.of(JAVA_4_9_7, JAVA_5_5_0, GRPC_JAVA, Library.GRPC_NODE)
                         .map(library -> Program.of(
                                 library,
-                                BROADCAST,
+                                library == JAVA_4_9_7 || library == JAVA_5_5_0 ? BROADCAST : Way.GRPC_BROADCAST,
                                 LAST,
                                 new Start(0),
                                 new Start(2),
+                                new Send(2),
+                                SETTLE,
+                                Fault.REPLACE_BROKER,
                                 new Send(2),
                                 SETTLE,
                                 Fault.ADD_GROUP,

@@ -79,6 +79,8 @@ public final class KeySteps {
 
         @Override
         public void run(World world) {
+            // Just after a loss, a new client also gets the messages since that loss.
+            world.run(new MachineSteps.Advance(4));
             GroupAdmin groups = new GroupAdmin(world.admin());
             World.succeed(groups.create(Scope.ALL, BROADCAST_GROUP, null, Map.of("pop.broadcast", "true")));
             List<Message> before = stored(world);

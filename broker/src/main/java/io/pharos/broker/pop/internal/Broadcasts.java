@@ -46,6 +46,9 @@ final class Broadcasts {
     /** For so long after the first client, further ones also receive what the group was owed. */
     private static final long BACKLOG_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** A gRPC client tries to reconnect at least every 144 s, and refreshes its routes every 30 s. */
+    private static final long RECONNECT_MILLIS = Duration.ofMinutes(3).toMillis();
+
     private final PopContext context;
     private final MessageStore store;
     private final Instances instances;
@@ -139,6 +142,12 @@ final class Broadcasts {
         long sinceMillis = ageMillis == 0
                 ? Long.MAX_VALUE
                 : clock.wallMillis() - TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - coveredNanos);
+        // A loss may have taken this client's instance, and Apache's clients do not say since when they have
+        // subscribed.
+        long lossMillis = context.offsets().firstLossSince(clock.wallMillis() - RECONNECT_MILLIS);
+        if (known == null && lossMillis != Long.MAX_VALUE) {
+            sinceMillis = Math.min(sinceMillis, lossMillis - TRANSIT_MILLIS);
+        }
         List<PopChange.Seek> starts = new ArrayList<>();
         for (GroupQueue queue : queues) {
             long start = startOf(queue, sinceMillis);

@@ -92,6 +92,10 @@ final class PopOffsets {
                         disk);
     }
 
+    long firstLossSince(long millis) {
+        return offsets.positions().firstLossSince(millis);
+    }
+
     private CompletableFuture<Void> seek(List<GroupQueue> queues, boolean fromOldest) throws IOException {
         List<PopChange.Seek> seeks = new ArrayList<>();
         for (GroupQueue queue : queues) {

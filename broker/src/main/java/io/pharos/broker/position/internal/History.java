@@ -80,6 +80,17 @@ public final class History {
         add(new Break(generation, Break.Cause.DELETION, logOffset, nowMillis), topic);
     }
 
+    /** The time of the first break from a time on that may have lost records; {@link Long#MAX_VALUE} if there is none. */
+    public long firstLossSince(long millis) {
+        return ofLog.stream()
+                .map(Entry::event)
+                .filter(event -> event.cause() == Break.Cause.LOSS || event.cause() == Break.Cause.OTHER_STORE)
+                .mapToLong(Break::millis)
+                .filter(at -> at >= millis)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Records where the queues ended whose deletion has started a generation. */
     synchronized void setEnds(String generation, AbandonedEnds ends) {
         Entry entry = entries.get(generation);

@@ -32,6 +32,9 @@ public interface Positions {
      */
     CommitResult commit(Caller caller, long offset, boolean isContinuation, boolean isPeriodic);
 
+    /** See {@link History#firstLossSince}. */
+    long firstLossSince(long millis);
+
     Starts starts();
 
     EndLookups endLookups();
