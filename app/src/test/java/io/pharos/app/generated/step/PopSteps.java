@@ -312,6 +312,8 @@ public final class PopSteps {
         public void run(World world) {
             Popping popping = new Popping(world, group, queue, false);
             popping.drain();
+            // A delivery after a reset in the same millisecond would have the receipt of the one before it.
+            world.model.advance(World.STEP_MILLIS);
             CompletableFuture<List<Delivery>> poll =
                     world.popConsumer(group, queue.topic(), queue.broker()).poll(queue.id(), INVISIBLE_MINUTES);
             meanwhile.run(world);

@@ -80,6 +80,17 @@ class BroadcastPopTest {
     }
 
     @Test
+    void clientsThatReturnAfterALostStoreStartAtTheLoss() {
+        world.offsets.replicated().storeVerified("1".repeat(16), true);
+        String id = world.send(0, "a");
+
+        world.pass(60);
+        assertThat(idsOf(pop("returning"))).containsExactly(id);
+        world.pass(121);
+        subscribe("new");
+    }
+
+    @Test
     void eachClientRetriesForItselfAndTheGroupIsWhereTheSlowestIs() {
         subscribe("good", "failing");
         String id = world.send(0, "a");
