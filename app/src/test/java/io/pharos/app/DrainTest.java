@@ -60,12 +60,13 @@ class DrainTest {
     void refusesThenDrainsThenUndoes() throws Exception {
         cluster.ok("topic create archive --permission r");
         cluster.ok("group create shipping --attribute key.max.inflight=1");
+        cluster.ok("group create ledger --ordered");
         assertThat(cluster.fails("drain old -y"))
                 .contains(
                         "these topics: orders.",
                         "copy-metadata",
                         "warning: ordered topics: orders",
-                        "order per key: shipping");
+                        "keep an order: ledger, shipping");
         BrokerClient fresh = replacement();
         assertThat(fresh.groups().get("billing")).isEqualTo(old.groups().get("billing"));
         assertThat(fresh.offsets().get("billing", "orders", 1)).isZero();

@@ -81,12 +81,13 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
 
     private static void warnOfKeys(BrokerClient broker, List<String> warnings) {
         List<String> keyed = broker.groups().values().stream()
-                .filter(group -> PopMode.of(group).maxInflight() == 1)
+                .filter(group ->
+                        group.consumeMessageOrderly() || PopMode.of(group).maxInflight() == 1)
                 .map(GroupConfig::name)
                 .toList();
         if (!keyed.isEmpty()) {
             warnings.add(
-                    "groups with order per key: " + Examples.of(keyed, MAX_NAMED_TOPICS)
+                    "groups that keep an order: " + Examples.of(keyed, MAX_NAMED_TOPICS)
                             + ". A key that moves to another broker does not wait for its older messages; pause their producers");
         }
     }
