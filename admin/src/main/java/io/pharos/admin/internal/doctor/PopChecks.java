@@ -6,8 +6,11 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.group.GroupFinding;
 import io.pharos.admin.internal.group.PopMembers;
 import io.pharos.admin.internal.group.TopicKeys;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.lane.LaneInheritance;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Checks the groups that pop from one broker. */
@@ -21,10 +24,11 @@ final class PopChecks {
             answer.unordered()
                     .forEach(read -> findings.add(
                             new Finding(Finding.Check.UNORDERED_GROUP, read.group(), read.problem(), read.remedy())));
-            broker.groups().values().stream()
+            Map<String, GroupConfig> groups = broker.groups();
+            groups.values().stream()
                     .filter(group -> online.contains(group.name())
                             || answer.activeGroups().contains(group.name()))
-                    .flatMap(group -> TopicKeys.read(broker, group).stream())
+                    .flatMap(group -> TopicKeys.read(broker, LaneInheritance.apply(group, groups::get)).stream())
                     .forEach(topic -> topic.findings()
                             .forEach(found -> findings.add(new Finding(
                                     Finding.Check.POP_MODE,

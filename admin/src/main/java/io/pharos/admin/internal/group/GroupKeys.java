@@ -11,6 +11,7 @@ import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.pop.GetBlockedKeys;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.route.TopicConfig;
@@ -56,8 +57,9 @@ public record GroupKeys(
 
     public static Partial<GroupKeys> read(AdminClient client, Scope scope, GroupAdmin.Group group) {
         return Survey.of(client, scope, broker -> {
-                    GroupConfig config = broker.groups().getOrDefault(group.name(), GroupConfig.of(group.name()));
-                    return new OnBroker(config, TopicKeys.read(broker, config));
+                    Map<String, GroupConfig> groups = broker.groups();
+                    GroupConfig config = groups.getOrDefault(group.name(), GroupConfig.of(group.name()));
+                    return new OnBroker(config, TopicKeys.read(broker, LaneInheritance.apply(config, groups::get)));
                 })
                 .map(all -> merge(all.values(), group, client.clock().wallMillis()));
     }

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,6 +41,7 @@ public record GroupState(
         groups.forEach(group -> Optional.ofNullable(LiteGroup.of(configs.get(group)))
                 .ifPresent(lite -> liteParents.put(group, lite.topic())));
         Set<String> ordered = configs.values().stream()
+                .map(config -> LaneInheritance.apply(config, configs::get))
                 .filter(GroupConfig::consumeMessageOrderly)
                 .map(GroupConfig::name)
                 .collect(Collectors.toSet());

@@ -67,6 +67,7 @@ public interface BrokerCore {
     @Nullable
     TopicConfig topic(String name);
 
+    /** For a lane, with the settings that it inherits. */
     @Nullable
     GroupConfig group(String name);
 

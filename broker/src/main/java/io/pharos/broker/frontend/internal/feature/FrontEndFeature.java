@@ -42,6 +42,7 @@ import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.access.ForwardRequest;
 import io.pharos.protocol.internal.grpc.ListGrpcClients;
 import io.pharos.protocol.internal.grpc.ReconnectGrpcClients;
+import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.route.TopicConfig;
@@ -238,7 +239,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
 
     @Override
     public @Nullable GroupConfig group(String name) {
-        return groups.find(name);
+        return LaneInheritance.settingsOf(name, groups::find);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.pharos.protocol.internal.group.GetGroupLag.Queue;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.GetStalls.Stall;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Handler;
@@ -151,7 +152,7 @@ public final class StallsFeature implements Feature {
                 return;
             }
             GroupTopic key = new GroupTopic(name, topic);
-            GroupConfig config = repairs.groups().find(name);
+            GroupConfig config = LaneInheritance.settingsOf(name, repairs.groups()::find);
             PopMode mode = pops ? PopMode.of(config) : PopMode.DEFAULT;
             // A client that has stopped is part of a broadcast's lag until its instance ends.
             Duration limit = mode.broadcast() ? timeout.plus(PopMode.SILENCE) : timeout;

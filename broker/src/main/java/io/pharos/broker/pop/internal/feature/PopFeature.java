@@ -57,6 +57,7 @@ import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -154,7 +155,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
                         pull.filters(),
                         limits,
                         context.logLimiter()));
-        unordered = new UnorderedReads(topics::find, groups::find, context.clock(), context.logLimiter());
+        unordered = new UnorderedReads(topics::find, this::settingsOf, context.clock(), context.logLimiter());
         handlers = new PopHandlers(service, statistics, context.guard(), lite, consumers, unordered, popModes);
         retryRoutes = new RetryRoutes(topics, groups, threads.creating, context.clock());
         modes = new RequestModes(
@@ -392,7 +393,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
         if (known == null || !Priorities.isPriorityTopic(known)) {
             return null;
         }
-        GroupConfig settings = groups.find(group);
+        GroupConfig settings = settingsOf(group);
         int factor = settings == null ? Priorities.MAX_FACTOR : Priorities.factorOf(settings);
         if (ThreadLocalRandom.current().nextInt(Priorities.MAX_FACTOR) >= factor) {
             return null;
@@ -413,7 +414,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress, LagFact
 
     @Override
     public @Nullable GroupConfig settingsOf(String group) {
-        return groups.find(group);
+        return LaneInheritance.settingsOf(group, groups::find);
     }
 
     @Override

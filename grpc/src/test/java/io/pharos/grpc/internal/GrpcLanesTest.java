@@ -1,0 +1,63 @@
+package io.pharos.grpc.internal;
+
+import static io.pharos.grpc.internal.GrpcRig.ack;
+import static io.pharos.grpc.internal.GrpcRig.assertStatus;
+import static io.pharos.grpc.internal.GrpcRig.message;
+import static io.pharos.grpc.internal.GrpcRig.receive;
+import static io.pharos.grpc.internal.GrpcRig.receiveRequest;
+import static io.pharos.grpc.internal.GrpcRig.send;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Message;
+import io.grpc.Channel;
+import io.pharos.grpc.internal.GrpcRig.Received;
+import io.pharos.suite.internal.Tags;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The rig's group is a lane that takes all messages of its base group. */
+@Tag(Tags.INTEGRATION)
+class GrpcLanesTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "consumeMessageOrderly":true                                    | ''                       | 1
+            "consumeMessageOrderly":true                                    | ,"+key.max.inflight":"3" | 1
+            "attributes":{"+key.max.inflight":"2","+key.property":"tenant"} | ''                       | 2
+            "attributes":{"+key.max.inflight":"2"}                          | ,"+key.max.inflight":"3" | 3
+            """)
+    void laneInheritsTheOrderAndTheKeyLimit(String ofBase, String ofLane, int inFlight) throws Exception {
+        try (GrpcRig rig = new GrpcRig(directory, new GrpcRig.SkippingClock())) {
+            rig.createGroup("{\"groupName\":\"stable\"," + ofBase + "}");
+            rig.createGroup("""
+                    {"groupName":"workers","attributes":{"+lane.of":"stable","+lane.percent":"100"%s}}
+                    """.formatted(ofLane));
+            Channel client = rig.connect("canary");
+            assertThat(push(client, 0).bodies()).isEmpty();
+            await().until(() -> rig.metric("pharos_lane_open") == 1);
+            for (int i = 0; i < 5; i++) {
+                Message.Builder message = message("m" + i).putUserProperties("tenant", "acme");
+                message.getSystemPropertiesBuilder().setMessageGroup("order-7");
+                assertStatus(send(client, message), Code.OK, "");
+            }
+
+            Received first = push(client, 60_000);
+
+            assertThat(first.bodies()).hasSize(inFlight).startsWith("m0");
+            assertThat(push(client, 0).bodies()).isEmpty();
+            assertStatus(ack(client, first.handle()).getStatus(), Code.OK, "");
+            assertThat(push(client, 60_000).bodies()).containsExactly("m" + inFlight);
+        }
+    }
+
+    private static Received push(Channel client, long waitMillis) {
+        return receive(client, receiveRequest(600_000, waitMillis).setAutoRenew(true));
+    }
+}

@@ -1,0 +1,47 @@
+package io.pharos.protocol.internal.lane;
+
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.priority.Priorities;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A canary runs its base group's code, so a lane delivers with the order and the key limit of that group. */
+public final class LaneInheritance {
+    /** A group with keys needs its priority factor to read a priority topic. */
+    private static final List<String> KEY_ATTRIBUTES =
+            List.of(PopMode.MAX_INFLIGHT, PopMode.KEY_PROPERTY, Priorities.FACTOR_ATTRIBUTE);
+
+    private LaneInheritance() {}
+
+    /** The settings by which a group gets its messages; null if it does not exist. They must not be stored. */
+    public static @Nullable GroupConfig settingsOf(String group, Function<String, @Nullable GroupConfig> groups) {
+        GroupConfig own = groups.apply(group);
+        return own == null ? null : apply(own, groups);
+    }
+
+    /** The same, given the group's own settings. */
+    public static GroupConfig apply(GroupConfig own, Function<String, @Nullable GroupConfig> groups) {
+        String baseName = own.attributes().get(LaneSettings.OF);
+        GroupConfig base = baseName == null ? null : groups.apply(baseName);
+        if (base == null || own.consumeMessageOrderly()) {
+            return own;
+        }
+        if (base.consumeMessageOrderly()) {
+            Map<String, String> attributes = new TreeMap<>(own.attributes());
+            // A key limit would replace the order.
+            attributes.remove(PopMode.MAX_INFLIGHT);
+            return own.withOrder(true).withAttributes(attributes);
+        }
+        if (!PopMode.of(base).hasKeys() || PopMode.of(own).hasKeys()) {
+            return own;
+        }
+        Map<String, String> attributes = new TreeMap<>(base.attributes());
+        attributes.keySet().retainAll(KEY_ATTRIBUTES);
+        own.attributes().forEach(attributes::putIfAbsent);
+        return own.withAttributes(attributes);
+    }
+}
