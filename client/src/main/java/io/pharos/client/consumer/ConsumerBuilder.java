@@ -192,8 +192,9 @@ public final class ConsumerBuilder {
     }
 
     /**
-     * Selects failures, such as an unreachable database, whose retries do not count toward {@link #maxRetries}. It applies
-     * only to ordered and broadcast listeners that do not pop, because brokers count all other retries. It must not block.
+     * Selects failures, such as an unreachable database, that never exhaust {@link #maxRetries}. They use no retry of an
+     * ordered or broadcast listener without pop, and at most half of the retries of any other. It must not block.
+     * The exception of a {@link #listenerTimeout} has the stack trace of the listener's thread.
      */
     public ConsumerBuilder retryWithoutLimitIf(Predicate<Throwable> condition) {
         isOutage = Objects.requireNonNull(condition, "condition");
@@ -451,7 +452,13 @@ public final class ConsumerBuilder {
                 ? popDispatcher(settings(mode), spec, retries, popInvisibleTime)
                 : new PullDispatcher(
                         join(mode),
-                        new Retries.Policy(retries, retryDelayLevel, localRetryDelay, backoff, recordsCause, isOutage),
+                        new Retries.Policy(
+                                retries,
+                                retryDelayLevel,
+                                localRetryDelay,
+                                backoff,
+                                recordsCause,
+                                new Outages(isOutage)),
                         spec,
                         observer);
         PushConsumer consumer = new PushConsumer(dispatcher, context.children());
@@ -473,7 +480,12 @@ public final class ConsumerBuilder {
                 context,
                 settings,
                 openPop(settings, null, PopConsumer::checkFilters),
-                new PopDelivery.Policy(retries, backoff == null ? POP_BACKOFF : backoff, recordsCause, invisibleTime),
+                new PopDelivery.Policy(
+                        retries,
+                        backoff == null ? POP_BACKOFF : backoff,
+                        recordsCause,
+                        invisibleTime,
+                        new Outages(isOutage)),
                 new ListenerCalls(context, settings, spec, observer));
     }
 

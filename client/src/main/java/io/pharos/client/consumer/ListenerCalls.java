@@ -114,6 +114,9 @@ final class ListenerCalls {
 
         private Work work = Work.UNKNOWN;
 
+        /** The thread that has started queued work. */
+        private @Nullable Thread workThread;
+
         /** Null once the listener has returned. */
         private @Nullable Thread thread = Thread.currentThread();
 
@@ -193,6 +196,7 @@ final class ListenerCalls {
         @Override
         public synchronized boolean started() {
             work = Work.STARTED;
+            workThread = Thread.currentThread();
             timedNanos = client.clock().monotonicNanos();
             return !reported && !closed && failure == null;
         }
@@ -251,6 +255,11 @@ final class ListenerCalls {
                             thread != null
                                     ? "the listener timed out"
                                     : "the listener timed out: it has called neither acknowledge nor nack");
+                    Thread running = workThread != null ? workThread : thread;
+                    if (running != null) {
+                        // Shows what the listener was waiting for.
+                        failure.setStackTrace(running.getStackTrace());
+                    }
                 }
                 settled = true;
                 failedByClient = true;

@@ -36,7 +36,12 @@ final class PopDelivery {
     private final LogLimiter warnings;
 
     /** {@code invisibleTime} is renewed while a message is in process. */
-    record Policy(int maxRetries, Backoff backoff, boolean recordsCause, Duration invisibleTime) {}
+    record Policy(int maxRetries, Backoff backoff, boolean recordsCause, Duration invisibleTime, Outages outages) {}
+
+    /** When a message is delivered again, and whether that uses a retry. */
+    private record Redelivery(Duration delay, boolean counts) {
+        static final Redelivery AT_ONCE = new Redelivery(Duration.ZERO, false);
+    }
 
     PopDelivery(
             ClientContext client,
@@ -125,8 +130,8 @@ final class PopDelivery {
         private final List<PoppedMessage> all;
         private final Deque<PoppedMessage> unbatched = new ArrayDeque<>(0);
 
-        /** In an ordered queue, the messages after a failed one must return together with it, after this delay. */
-        private final Map<MessageQueue, Duration> blocked = new HashMap<>();
+        /** In an ordered queue, the messages after a failed one must return together with it. */
+        private final Map<MessageQueue, Redelivery> blocked = new HashMap<>();
 
         /** The acknowledgments that the listener's thread has not waited for. They never fail. */
         private final List<CompletableFuture<?>> acks = new ArrayList<>(1);
@@ -157,15 +162,13 @@ final class PopDelivery {
 
         private void callNext() {
             for (PoppedMessage next = unbatched.poll(); next != null; next = unbatched.poll()) {
-                Duration delay = blocked.get(next.message().queue());
-                if (delay == null && workers.isDelivering()) {
+                Redelivery redelivery = blocked.get(next.message().queue());
+                if (redelivery == null && workers.isDelivering()) {
                     call(List.of(next));
                     return;
                 }
                 // After a pause, a stop or a failed acknowledgment, it returns at once, without using a retry.
-                leases.release(next);
-                (delay == null || delay.isZero() ? outcomes.giveBack(next, Duration.ZERO) : outcomes.retry(next, delay))
-                        .join();
+                redeliver(next, redelivery == null ? Redelivery.AT_ONCE : redelivery);
             }
             end();
         }
@@ -202,18 +205,32 @@ final class PopDelivery {
                 for (int i = popped.size() - 1; i >= 0; i--) {
                     unbatched.addFirst(popped.get(i));
                 }
+            } else if (policy.outages().include(failure)
+                    && (first.isLastAttempt() || Outages.keepsCount(first.message(), policy.maxRetries()))) {
+                retry(first, false);
             } else if ((first.isLastAttempt() || failure.isFinal(first.message(), policy.maxRetries()))
                     && tryDeadLetter(first, failure)) {
                 acknowledge(popped);
             } else {
-                Duration delay = policy.backoff().after(first.message().retries());
-                leases.release(first);
-                outcomes.retry(first, delay).join();
-                if (settings.mode() == ConsumerSettings.Mode.ORDERED) {
-                    blocked.put(first.message().queue(), delay);
-                }
+                retry(first, true);
             }
             callNext();
+        }
+
+        private void retry(PoppedMessage failed, boolean counts) {
+            Duration delay = policy.backoff().after(failed.message().retries());
+            if (settings.mode() == ConsumerSettings.Mode.ORDERED) {
+                blocked.put(failed.message().queue(), new Redelivery(delay, counts));
+            } else if (!counts) {
+                delay = Outages.stretch(delay, failed.message(), client.clock().wallMillis());
+            }
+            redeliver(failed, new Redelivery(delay, counts));
+        }
+
+        private void redeliver(PoppedMessage message, Redelivery redelivery) {
+            leases.release(message);
+            Duration delay = redelivery.delay();
+            (redelivery.counts() ? outcomes.retry(message, delay) : outcomes.giveBack(message, delay)).join();
         }
 
         /** In an ordered queue, the next call must wait for the acknowledgment. */
@@ -227,7 +244,7 @@ final class PopDelivery {
             }
             for (int i = 0; i < messages.size(); i++) {
                 if (!stored.get(i).join()) {
-                    blocked.put(messages.get(i).message().queue(), Duration.ZERO);
+                    blocked.put(messages.get(i).message().queue(), Redelivery.AT_ONCE);
                 }
             }
         }

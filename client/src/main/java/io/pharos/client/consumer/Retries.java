@@ -9,7 +9,6 @@ import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +28,6 @@ final class Retries {
      *
      * @param delayLevel 0 lets the broker increase the delay with each retry
      * @param backoff replaces the two other delays, if it is set
-     * @param isOutage the failures whose local retries do not count toward {@code maxRetries}
      */
     record Policy(
             int maxRetries,
@@ -37,7 +35,7 @@ final class Retries {
             Duration localDelay,
             @Nullable Backoff backoff,
             boolean recordsCause,
-            Predicate<Throwable> isOutage) {}
+            Outages outages) {}
 
     private final ConsumerContext context;
     private final Assignment assignment;
@@ -101,7 +99,8 @@ final class Retries {
                 : backoff.after(delivery.message().retries());
         boolean retriesLocally = settings.broadcast() || settings.mode() == ConsumerSettings.Mode.ORDERED;
         PulledMessage message = delivery.message();
-        if (retriesLocally && isOutage(failure.cause())) {
+        boolean isOutage = policy.outages().include(failure);
+        if (retriesLocally && isOutage) {
             message.outageRetries++;
         }
         boolean exhausted = failure.isFinal(message, (long) policy.maxRetries() + message.outageRetries);
@@ -113,6 +112,12 @@ final class Retries {
                     settings.group(),
                     delivery.message());
             acknowledge(delivery);
+        } else if (!retriesLocally && isOutage && Outages.keepsCount(message, policy.maxRetries())) {
+            Duration wait = Outages.stretch(
+                    backoff == null ? levelDelay(message) : delay,
+                    message,
+                    context.client.clock().wallMillis());
+            sendTimedRetry(delivery, message.retries(), wait, wait);
         } else if (exhausted && policy.recordsCause()) {
             sendDeadLetter(delivery, failure.cause());
         } else if (!exhausted && backoff != null) {
@@ -122,13 +127,10 @@ final class Retries {
         }
     }
 
-    private boolean isOutage(Throwable cause) {
-        try {
-            return policy.isOutage().test(cause);
-        } catch (RuntimeException failure) {
-            LOG.warn("retryWithoutLimitIf failed, the retry counts group=[{}]", context.settings.group(), failure);
-            return false;
-        }
+    /** The delay of a send-back, if the broker has the default levels. */
+    private Duration levelDelay(PulledMessage message) {
+        int level = RetryCopies.level(message, policy.delayLevel());
+        return DelayLevels.DEFAULT.delay(Math.max(1, Math.min(level, DelayLevels.DEFAULT.count())));
     }
 
     /** The broker may refuse the copy, for example because of its size. A send-back then stores it without the cause. */

@@ -43,8 +43,12 @@ final class RetryCopies {
     }
 
     /** A delay level of 0 increases the delay with each retry. */
+    static int level(PulledMessage message, int delayLevel) {
+        return delayLevel > 0 ? delayLevel : FIRST_DELAY_LEVEL + message.retries();
+    }
+
     static SendMessage retry(String group, String topic, PulledMessage message, int delayLevel, int maxRetries) {
-        int level = delayLevel > 0 ? delayLevel : FIRST_DELAY_LEVEL + message.retries();
+        int level = level(message, delayLevel);
         return copy(
                 group,
                 topic,

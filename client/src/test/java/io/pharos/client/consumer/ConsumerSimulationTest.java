@@ -45,7 +45,7 @@ class ConsumerSimulationTest {
     private final Retries retries = new Retries(
             member.context,
             member.assignment,
-            new Retries.Policy(0, 0, Duration.ofSeconds(1), null, false, failure -> false));
+            new Retries.Policy(0, 0, Duration.ofSeconds(1), null, false, new Outages(failure -> false)));
     private final List<String> members = new ArrayList<>(List.of(member.context.clientId));
     private long storedOffset = 5;
     private long resetTo = -1;

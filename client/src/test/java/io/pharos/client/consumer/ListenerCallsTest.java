@@ -14,6 +14,8 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +91,19 @@ class ListenerCallsTest implements ListenerCalls.Caller {
         assertThat(outcomes).isEmpty();
         scheduler.advance(JOB);
         assertThat(outcomes).containsExactly("retry");
+    }
+
+    @Test
+    void timeoutShowsWhereStartedWorkWaits() {
+        ListenerCalls.Call call = call(1, (messages, acknowledgment) -> {}).get(0);
+        assertThat(call.started()).isTrue();
+
+        CompletableFuture.runAsync(() -> scheduler.advance(TIMEOUT.plus(JOB)), task -> new Thread(task).start())
+                .join();
+
+        assertThat(Objects.requireNonNull(call.finish()).cause().getStackTrace())
+                .extracting(StackTraceElement::getMethodName)
+                .contains("timeoutShowsWhereStartedWorkWaits");
     }
 
     @Test
