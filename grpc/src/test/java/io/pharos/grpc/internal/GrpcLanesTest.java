@@ -15,12 +15,14 @@ import io.grpc.Channel;
 import io.pharos.grpc.internal.GrpcRig.Received;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rig's group is a lane that takes all messages of its base group. */
+/** Each lane takes all messages of its base group. */
 @Tag(Tags.INTEGRATION)
 class GrpcLanesTest {
     @TempDir
@@ -54,6 +56,39 @@ class GrpcLanesTest {
             assertThat(push(client, 0).bodies()).isEmpty();
             assertStatus(ack(client, first.handle()).getStatus(), Code.OK, "");
             assertThat(push(client, 60_000).bodies()).containsExactly("m" + inFlight);
+        }
+    }
+
+    /** The receives end before a notification request expires, which would find the messages too. */
+    @Test
+    void expiryAndAckOfHandedBackMessagesWakeAWaitingReceive() throws Exception {
+        try (GrpcRig rig = new GrpcRig(directory, new GrpcRig.SkippingClock())) {
+            Channel client = rig.connect("stable");
+            assertThat(push(client, 0).bodies()).isEmpty();
+            rig.createGroup("""
+                    {"groupName":"canary","attributes":{"+lane.of":"workers","+lane.percent":"100"}}""");
+            receive(rig.connect("canary"), receiveRequest(1_000, 0).setGroup(GrpcRig.resource("canary")));
+            await().until(() -> rig.metric("pharos_lane_open") == 1);
+            assertStatus(send(client, message("job")), Code.OK, "");
+            assertStatus(send(client, message("job")), Code.OK, "");
+            rig.createGroup("""
+                    {"groupName":"canary","attributes":{"+lane.closed":"true"}}""");
+            assertThat(receive(client, receiveRequest(1_500, 60_000).setBatchSize(1))
+                            .bodies())
+                    .hasSize(1);
+            rig.createGroup("""
+                    {"groupName":"workers","consumeMessageOrderly":true}""");
+
+            Received retry = push(client, 15_000);
+
+            assertThat(retry.messages())
+                    .extracting(message -> message.getSystemProperties().getDeliveryAttempt())
+                    .containsExactly(2);
+            CompletableFuture<Received> next =
+                    CompletableFuture.supplyAsync(() -> push(client, 15_000), task -> new Thread(task).start());
+            await().until(() -> rig.metric("pharos_grpc_open_receives") == 1 && rig.metric("pharos_held_pops") >= 1);
+            assertStatus(ack(client, retry.handle()).getStatus(), Code.OK, "");
+            assertThat(next.get().bodies()).containsExactly("job");
         }
     }
 

@@ -54,6 +54,9 @@ final class Poller implements LongPoll {
     /** Polls that have not been tried yet. */
     private final Deque<Poll> fresh = new ArrayDeque<>();
 
+    /** The queues of the topic and of its retry topics, as of the last poll. */
+    private volatile List<GroupQueue> servedQueues = List.of();
+
     /** Polls that are tried again after a wake-up. */
     private final Deque<Poll> woken = new ArrayDeque<>();
 
@@ -178,7 +181,9 @@ final class Poller implements LongPoll {
 
     void wakeUpIfLeasesExpired(long nowMillis) {
         if (quota.usedBy(this) > 0
-                && context.state().of(key).values().stream().anyMatch(queue -> queue.mayHaveExpired(nowMillis))) {
+                && servedQueues.stream()
+                        .map(context.state()::find)
+                        .anyMatch(queue -> queue != null && queue.mayHaveExpired(nowMillis))) {
             wake();
         }
     }
@@ -274,6 +279,7 @@ final class Poller implements LongPoll {
             return true;
         }
         List<GroupQueue> all = queuesOf(poll);
+        servedQueues = all;
         context.rules().popping(key.group(), key.topic(), poll.consumer().host());
         long nowNanos = context.setup().clock().monotonicNanos();
         if (poll.notifyOnly() || mustAlign || nowNanos - alignedNanos > ALIGN_PERIOD_NANOS) {

@@ -270,16 +270,25 @@ public final class PopService implements MasterService {
         CompletableFuture<Void> done = held.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : context.log().add(new PopChange.Ack(key, held, popTime)).thenAccept(applied -> {
-                    Poller poller = pollers.get(key.groupTopic());
-                    if (poller != null) {
-                        poller.acknowledged();
-                    }
+                    acknowledged(key.groupTopic());
                     if (!applied) {
                         throw invalidReceipt(key, held.get(0), "the message was delivered again");
                     }
                 });
         RequestFailed failure = invalid;
         return failure == null ? done : done.thenCompose(others -> CompletableFuture.failedFuture(failure));
+    }
+
+    /** A retry topic is read by the pops of its original topic, and by those that name it. */
+    private void acknowledged(GroupTopic key) {
+        Poller poller = pollers.get(key);
+        if (poller != null) {
+            poller.acknowledged();
+        }
+        GroupTopic original = key.subscription().withInstance(key.instance());
+        if (!original.equals(key)) {
+            acknowledged(original);
+        }
     }
 
     /** Completes with the time at which the message becomes visible. Its receipt stays valid. */
