@@ -190,6 +190,26 @@ class ReturningGroupTest {
     }
 
     @Test
+    void removedStoreDoesNotUndoARevocationThatItsSuccessorReceived() throws Exception {
+        TestCluster.send(b, "orders", "kept");
+        stopB();
+        ok("broker remove b -y");
+        startBWithoutItsDisk();
+        ok("broker add b", "user delete shop -y");
+        stopBWithoutItsDisk();
+        ok("broker remove b -y");
+        startRefused();
+
+        assertThat(cluster.run("doctor").out()).contains("pharos broker add b --keep-data");
+        ok("broker add b --keep-data -y");
+
+        assertThat(cluster.ok("user list")).doesNotContain("shop");
+        assertThat(TestCluster.read(b, "orders", 0)).hasSize(1);
+        assertThat(cluster.run("doctor").out()).doesNotContain("store_replaced");
+        ok("topic delete orders -y");
+    }
+
+    @Test
     void synchronousMasterReturnsWithItsSlave() throws Exception {
         String[] slave = {SERVERS, "brokerName=b", "brokerId=1", "brokerRole=SLAVE"};
         cluster.startBroker("slave", slave);

@@ -132,12 +132,42 @@ class StoreClaimsTest {
         rig.call(new UnregisterBroker("a", "a:1", "c", 0));
         rig.restart();
 
+        assertThat(master("b", "a:1", FIRST).remark()).contains("group a has continued without this store");
+        assertThat(members()).containsExactly("a");
         assertThat(master("a", "elsewhere:1", FIRST).remark()).contains("has continued with another store");
         assertThat(master("a", "a:1", SECOND).code()).isZero();
         assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
 
         rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
         assertThat(master("a", "a:1", FIRST).code()).isZero();
+        assertThat(roster().groups().get(0).lostStore()).isNull();
+        assertThat(master("a", "a:1", SECOND).remark()).contains("pharos undrain a");
+    }
+
+    @Test
+    void removedStoreCanBeAdmittedAfterItsSuccessorWasRenamed() throws Exception {
+        master("a", "a:1", FIRST);
+        rig.call(new UnregisterBroker("a", "a:1", "c", 0));
+        rig.call(new ChangeBrokerRoster("a", State.RETIRED, null));
+        master("a", "b:1", SECOND);
+        master("b", "b:1", SECOND);
+
+        assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(master("a", "a:1", FIRST).code()).isZero();
+    }
+
+    @Test
+    void removedGroupReturnsWithSwappedRoles() throws Exception {
+        master("a", "x:1", FIRST);
+        rig.call(registration("a", 1, "y:1", StoreClaim.of(SECOND)));
+        rig.call(new UnregisterBroker("a", "x:1", "c", 0));
+        rig.call(new UnregisterBroker("a", "y:1", "c", 1));
+        rig.call(new ChangeBrokerRoster("a", State.RETIRED, null));
+
+        assertThat(master("a", "y:1", SECOND).code()).isZero();
+        assertThat(rig.call(registration("a", 1, "x:1", StoreClaim.of(FIRST))).code())
+                .isZero();
     }
 
     /** Never regenerate the file. */

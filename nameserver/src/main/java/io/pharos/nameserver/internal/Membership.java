@@ -67,6 +67,14 @@ public final class Membership {
         BrokerIdentity broker = applicant.broker();
         String name = broker.brokerName();
         String store = applicant.claim().id();
+        Optional<RosterEntry> former = SupersededStores.formerGroup(roster.groups(), name, applicant.claim());
+        if (former.isPresent()) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "broker group " + Quoted.bounded(former.get().name())
+                            + " has continued without this store, which may have revoked rights;"
+                            + " start this broker with an empty directory, or with that group's brokerName");
+        }
         // The routes refuse an invalid identity, which must not rename a group first.
         if (Names.brokerNameProblem(name) == null
                 && Names.clusterNameProblem(broker.cluster()) == null

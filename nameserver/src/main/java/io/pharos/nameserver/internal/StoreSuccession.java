@@ -36,7 +36,18 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
                 false,
                 change,
                 changedMillis,
-                SupersededStores.afterRegistration(group, store));
+                SupersededStores.afterRegistration(group, store, abandoned(last)));
+    }
+
+    /** The store that a fixed master replaces without a reported loss, so that no later change waits for it. */
+    private List<String> abandoned(@Nullable MasterStore last) {
+        return last != null && isGivenUp(last) && !registrant.isElected() && origin() == 0 && replaces(last)
+                ? List.of(last.id())
+                : List.of();
+    }
+
+    private boolean isGivenUp(MasterStore last) {
+        return last.isGivenUp() || group.state() != RosterEntry.State.MEMBER;
     }
 
     /** The store whose messages are unavailable after this registration; null for none. */
@@ -47,7 +58,7 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
             return isReturnOf(lost) ? null : lost;
         }
         MasterStore last = last();
-        if (last == null || last.isGivenUp() || group.state() != RosterEntry.State.MEMBER || !replaces(last)) {
+        if (last == null || isGivenUp(last) || !replaces(last)) {
             return null;
         }
         if (last.origin() == 0 || origin() == 0) {

@@ -7,12 +7,13 @@ import io.pharos.protocol.internal.roster.RosterEntry.State;
 import io.pharos.protocol.internal.roster.StoreClaim;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores without which a group has continued: an outdated one that a new store has replaced, and a lost one that the operator has
- * given up. They get no revocation or deletion, so they must not serve again until they are brought up to date.
+ * The stores without which a group has continued: a retired or outdated one that another store has replaced, and a lost one that the
+ * operator has given up. They get no revocation or deletion, so they must not serve again until they are brought up to date.
  */
 final class SupersededStores {
     private SupersededStores() {}
@@ -25,9 +26,24 @@ final class SupersededStores {
                 && (claim.origin() == 0 || claim.origin() != master.origin());
     }
 
-    /** The list after a master with this store was accepted. */
-    static List<String> afterRegistration(RosterEntry group, String store) {
-        return plus(group, group.state() == State.OUTDATED ? group.stores().values() : List.of(), store);
+    /** The other group that has continued without a broker's store. A disk that it only had by mistake may return to its own group. */
+    static Optional<RosterEntry> formerGroup(List<RosterEntry> groups, String name, StoreClaim claim) {
+        boolean isOwn = groups.stream()
+                .filter(group -> group.name().equals(name))
+                .anyMatch(group -> group.stores().containsValue(claim.id()) || group.hasLost(claim.id()));
+        // The entry that a rename leaves has no replicas, and decides only for its own name.
+        return groups.stream()
+                .filter(group -> !isOwn
+                        && !group.name().equals(name)
+                        && !group.replicas().isEmpty())
+                .filter(group -> !(group.cluster() + "/" + name).equals(group.formerName()))
+                .filter(group -> contains(group, claim))
+                .findFirst();
+    }
+
+    /** The list after a master with this store was accepted, in place of the {@code abandoned} ones. */
+    static List<String> afterRegistration(RosterEntry group, String store, List<String> abandoned) {
+        return plus(group, group.state() == State.OUTDATED ? group.stores().values() : abandoned, store);
     }
 
     /** The record of the master after an operator has set the group's state. */
@@ -37,7 +53,8 @@ final class SupersededStores {
         if (master == null || next != State.MEMBER) {
             return master;
         } else if (group.state() == State.OUTDATED) {
-            return master.withSuperseded(List.of());
+            // If the operator admits an earlier store, the one that stood in for it is no loss.
+            return master.superseded().isEmpty() ? master : master.givenUp().withSuperseded(List.of());
         }
         return lost == null ? master : master.withSuperseded(plus(group, List.of(lost.id()), master.id()));
     }
