@@ -93,7 +93,7 @@ class RosterGuideTest {
 
         await().untilAsserted(() -> assertThat(cluster.run("doctor").out())
                 .contains("[group_down] broker-a", "is running, but not registered", "refused with code 16")
-                .doesNotContain("not running"));
+                .doesNotContain("not running", "start its brokers"));
     }
 
     @Test
@@ -171,6 +171,23 @@ class RosterGuideTest {
         return PullMessage.Answer.from(
                         broker.call(pull, ResponseCode.PULL_OFFSET_MOVED).ext())
                 .nextOffset();
+    }
+
+    @Test
+    void brokerWithAStoreThatAnotherGroupGaveUpIsReportedAsRefused() throws Exception {
+        String address = addSecond().ref().address();
+        cluster.stopBroker("broker-a");
+        cluster.startBroker("new disk", "brokerName=broker-a");
+        await().untilAsserted(() -> assertThat(cluster.run("doctor").out()).contains("[store_replaced] broker-a"));
+        cluster.ok("broker add broker-a --accept-store");
+        stopSecond();
+
+        cluster.launchBroker(
+                "broker-a", "brokerName=broker-b", "listenPort=" + address.substring(address.indexOf(':') + 1));
+
+        await().untilAsserted(() -> assertThat(cluster.run("doctor").out())
+                .contains("broker-a has continued without this store", "empty directory", "runs but is refused")
+                .doesNotContain("start its brokers", "secret"));
     }
 
     @Test

@@ -76,6 +76,11 @@ public record BrokerGroup(
 
     /** What to do if it has no registered replica. */
     public String remedyWhenDown() {
+        for (Replica replica : replicas) {
+            if (replica.state() == Replica.State.UNREGISTERED) {
+                return replica.remedyWhenUnregistered();
+            }
+        }
         return controllers.isEmpty()
                 ? Roster.remedy(name)
                 : "start its replicas; if the group is gone for good, run 'pharos replica remove " + name + " --all'";

@@ -2,6 +2,7 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.json.NotInJson;
 import io.pharos.protocol.internal.replication.Build;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,13 @@ public record Replica(
 
     public boolean isRegistered() {
         return state != State.UNREGISTERED && state != State.DOWN;
+    }
+
+    /** What to do if it runs without being registered. A name server's refusal of a store has its own remedy. */
+    public String remedyWhenUnregistered() {
+        return problem != null && Stream.of("pharos undrain", "empty directory").anyMatch(problem::contains)
+                ? "the broker runs but is refused; follow the instruction in the refusal"
+                : "see this broker's log; it needs the same servers' secret as the others, and must reach the name servers";
     }
 
     /** Whether it runs, follows its master and has all confirmed messages. */

@@ -172,8 +172,7 @@ final class ReplicationChecks {
                 && (group.hasMaster() || !replica.up())) {
             String remedy = switch (replica.state()) {
                 case UP, DENIED -> "see this broker's log, and check that the replicas can reach each other";
-                case UNREGISTERED ->
-                    "see this broker's log; it needs the same servers' secret as the others, and must reach the name servers";
+                case UNREGISTERED -> replica.remedyWhenUnregistered();
                 case UNREACHABLE, DOWN ->
                     "start it; if it is gone for good, remove it with '" + removal(group, replica) + "'";
             };
