@@ -81,7 +81,10 @@ final class BrokerCommand implements Callable<Integer> {
             run.print(config);
             return 0;
         }
-        Broker broker = run.start(SERVER, () -> start(config));
+        Broker broker = run.start(SERVER, () -> {
+            RestoreGuards.refuseDrillBesideItsGroup(config);
+            return start(config);
+        });
         if (broker == null) {
             return ServerRun.FAILED;
         }

@@ -1,21 +1,14 @@
 package io.pharos.app;
 
-import io.pharos.admin.internal.cluster.Roster;
-import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.app.internal.storage.StorageText;
-import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.broker.tier.internal.Restore;
-import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
-import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.server.RemotingSetup;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.object.ObjectStores;
@@ -23,13 +16,10 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +38,6 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand implements Callable<Integer> {
     private static final String DRILL_NOTE =
             "This is a drill: the copy writes nothing to the tier. Start it with 'pharos standalone --drill DIRECTORY -c FILE'.";
-
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -97,17 +85,20 @@ final class RestoreCommand implements Callable<Integer> {
         flags.put(BrokerKeys.STORE_PATH_ROOT_DIR.name(), data.toString());
         try {
             BrokerConfig config = BrokerCommand.read(configFile, flags, List.of());
-            requireNoCommitLog(
-                    config.place(BrokerKeys.STORE_PATH_COMMIT_LOG), config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
-            if (!drill && !force) {
-                requireGroupIsDown(config);
-            }
+            Path root = config.place(BrokerKeys.STORE_PATH_ROOT_DIR);
+            requireNoCommitLog(config.place(BrokerKeys.STORE_PATH_COMMIT_LOG), root);
             try (ObjectStore objects = ObjectStores.openExisting(url, S3Keys.settings(config))) {
-                if (drill && Restore.handBack(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR))) {
-                    line.getOut().println("The tier belongs to its former owner again. " + DRILL_NOTE);
-                    return ClientCommand.DONE;
+                if (!drill && !force) {
+                    RestoreGuards.requireOwnerIsDown(config, objects);
                 }
-                print(line, config, Restore.run(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR), !drill));
+                if (drill && Restore.handBack(objects, root)) {
+                    line.getOut().println("The tier belongs to its former owner again. " + DRILL_NOTE);
+                } else {
+                    print(line, config, Restore.run(objects, root, !drill));
+                }
+            }
+            if (drill) {
+                RestoreGuards.markAsDrill(root);
             }
             return ClientCommand.DONE;
         } catch (IOException | InvalidConfig failure) {
@@ -115,43 +106,6 @@ final class RestoreCommand implements Callable<Integer> {
                     failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage());
             line.getErr().println("pharos restore: " + Terminal.safe(cause));
             return ClientCommand.FAILED;
-        }
-    }
-
-    /** A name server or a replica that does not respond counts as down, because that is when a restore is needed. */
-    private static void requireGroupIsDown(BrokerConfig config) throws IOException {
-        List<String> nameServers = Stream.of(config.get(BrokerKeys.NAMESRV_ADDR).split(";", -1))
-                .map(String::strip)
-                .filter(address -> !address.isEmpty())
-                .toList();
-        if (nameServers.isEmpty()) {
-            return;
-        }
-        String name = config.identity().name();
-        try (AdminClient client = new AdminClient(
-                new AdminConfig(
-                        nameServers,
-                        PROBE_TIMEOUT,
-                        RemotingSetup.ofClient(config).tls(),
-                        null),
-                Clock.system())) {
-            Set<String> replicas = new TreeSet<>();
-            client.gather(
-                            nameServers,
-                            address -> Roster.read(client, List.of(address)).addressesOf(name))
-                    .value()
-                    .values()
-                    .forEach(views -> views.values().forEach(view -> replicas.addAll(view.values())));
-            Set<String> running = client.gather(
-                            replicas,
-                            address -> client.call(address, new GetBrokerRuntimeInfo(), ResponseCode.NO_PERMISSION))
-                    .value()
-                    .keySet();
-            if (!running.isEmpty()) {
-                throw new IOException(
-                        name + " still runs at " + String.join(", ", running)
-                                + ", and a restore would end its uploads; stop it, or test the backup with --drill. --force restores anyway");
-            }
         }
     }
 
@@ -181,7 +135,8 @@ final class RestoreCommand implements Callable<Integer> {
                                 + ". Later changes are not in the backup.",
                         "The messages stay in the tier: " + result.packs() + " objects, "
                                 + StorageText.size(result.storedBytes()) + ".",
-                        "Start the broker on this directory with tieredStoreUrl=" + url + ".",
+                        (drill ? "The copy needs" : "Start the broker on this directory with") + " tieredStoreUrl="
+                                + url + ".",
                         drill
                                 ? DRILL_NOTE
                                 : "This store now owns the tier. Start the other replicas with empty directories.")

@@ -9,7 +9,6 @@ import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.server.config.ServerKeys;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -146,7 +145,7 @@ final class StandaloneCommand implements Callable<Integer> {
     }
 
     private void validateReplicas(CommandLine line) {
-        if (drill != null && (replicas > 1 || !Files.isDirectory(drill))) {
+        if (drill != null && (replicas > 1 || !RestoreGuards.isDrill(drill))) {
             throw new CommandLine.ParameterException(
                     line, "--drill needs the directory of 'pharos restore --drill', and no --replicas");
         }

@@ -143,7 +143,7 @@ class ArchitectureTest {
                         "ClusterView",
                         "Members",
                         "MirrorSearch",
-                        "RestoreCommand");
+                        "RestoreGuards");
     }
 
     @Test

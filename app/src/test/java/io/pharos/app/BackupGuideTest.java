@@ -93,8 +93,15 @@ class BackupGuideTest {
                             "controllerAddr=" + rig.controller(1)),
                     StandardOpenOption.APPEND);
             assertThat(offline(withoutDrill).err()).contains("b still runs at", "--drill");
+            assertThat(offline(withoutDrill + " --set brokerName=lost").err()).contains("b still runs at");
             assertThat(offline(withoutDrill + " --force").out()).contains("now owns the tier");
+            String copy = directory.resolve("drill") + " -c " + directory.resolve("broker.conf")
+                    + " --set metricsPort=-1 --set bindAddress=127.0.0.1 --set listenPort=" + TestPorts.reserve();
+            assertThat(offline("standalone --no-console --port " + TestPorts.reserve() + " --drill " + copy)
+                            .err())
+                    .contains("needs the directory of 'pharos restore --drill'");
             assertThat(offline(asWritten(DRILL)).out()).contains("This is a drill");
+            assertThat(offline("broker --data " + copy).err()).contains("is a backup drill, and b runs at");
             readFromTheDrill();
             sent.addAll(rig.send(1, "after the drill", 1, 10));
             awaitBackup();

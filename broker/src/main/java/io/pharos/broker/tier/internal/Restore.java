@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -94,6 +95,13 @@ public final class Restore {
             objects.put(Owner.KEY, Files.readAllBytes(pending.resolve(FORMER_OWNER)));
         }
         return owns;
+    }
+
+    /** The name of the broker group that uploads to a prefix; empty if no broker has claimed it. */
+    public static Optional<String> ownerName(ObjectStore objects) throws IOException {
+        return Optional.ofNullable(Owner.read(objects))
+                .map(owner -> owner.broker().substring(owner.broker().indexOf('/') + 1))
+                .filter(name -> !name.isEmpty());
     }
 
     private static void requireEmpty(Path directory) throws IOException {
