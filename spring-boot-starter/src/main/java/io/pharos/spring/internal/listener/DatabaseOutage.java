@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.springframework.transaction.CannotCreateTransactionException;
@@ -18,6 +19,12 @@ final class DatabaseOutage {
 
     /** MySQL's ER_OPTION_PREVENTS_STATEMENT, which a demoted primary returns during a failover. */
     private static final int OPTION_PREVENTS_STATEMENT = 1290;
+
+    /** MySQL's ER_CANT_LOCK, which a server with {@code innodb_read_only} returns for each write. */
+    private static final int CANNOT_LOCK = 1015;
+
+    /** MySQL's ER_READ_ONLY_MODE, ER_INNODB_READ_ONLY and ER_SCHEMA_READ_ONLY. */
+    private static final Set<Integer> READ_ONLY_MODES = Set.of(1836, 1874, 3989);
 
     /** MySQL's ER_BAD_DB_ERROR. */
     private static final int UNKNOWN_DATABASE = 1049;
@@ -56,12 +63,18 @@ final class DatabaseOutage {
                 && (sql.getErrorCode() == UNKNOWN_DATABASE || INVALID_CATALOG.equals(sql.getSQLState()));
     }
 
+    /** Some codes have further meanings. A write in a read-only transaction has another code, and is a bug of the listener. */
+    private static boolean isReadOnly(int code, String message) {
+        return (code == OPTION_PREVENTS_STATEMENT || code == CANNOT_LOCK || READ_ONLY_MODES.contains(code))
+                && (message.contains("read-only") || message.contains("read only"));
+    }
+
     private static boolean isOutage(Throwable cause) {
         if (cause instanceof SQLException sql) {
             String message = String.valueOf(sql.getMessage());
             boolean isPoolTimeout =
                     sql instanceof SQLTransientConnectionException && message.contains("Connection is not available");
-            return isPoolTimeout || (sql.getErrorCode() == OPTION_PREVENTS_STATEMENT && message.contains("read-only"));
+            return isPoolTimeout || isReadOnly(sql.getErrorCode(), message);
         }
         return cause instanceof CannotCreateTransactionException
                 || cause.getClass().getName().equals(NO_CONNECTION);
