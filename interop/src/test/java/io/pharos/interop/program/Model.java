@@ -126,6 +126,10 @@ final class Model {
         if (readers.putIfAbsent(reader, new HashMap<>()) != null) {
             isDisturbed = true;
             queuesReleased();
+            if (way == Way.GRPC_BROADCAST) {
+                // To the broker it is a new client, which may get earlier messages as any other does.
+                stored().forEach(message -> claim(reader, message).isAllowed = true);
+            }
             return;
         }
         for (Message message : stored()) {

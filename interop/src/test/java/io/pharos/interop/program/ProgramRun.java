@@ -389,6 +389,10 @@ final class ProgramRun {
 
     void recoverFrom(Fault fault) {
         if (fault == Fault.REPLACE_BROKER || fault == Fault.ADD_GROUP) {
+            if (way == Way.POP) {
+                // A request mode needs its topic.
+                attempt("the topic after " + fault, traffic::declare);
+            }
             attempt("the lane after " + fault, canary::declare);
             attempt("after " + fault, traffic::declare);
         }

@@ -47,12 +47,15 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
 
     @Override
     public void run(World world) {
-        String value = Long.toString(world.cluster.stores().master("a").config().number(SETTING) + 1);
+        long before = world.cluster.stores().master("a").config().number(SETTING);
+        String value = Long.toString(before + 1);
         world.cluster.stores().away(BROKER, () -> changeCluster(world, value), () -> admit(world));
         world.model.topics().forEach(each -> world.model.extend(each, BROKER));
         world.reconnect();
         Rule.MEMBERS.expect(
                 SETTING, world.cluster.stores().master(BROKER).config().values().get(SETTING), value);
+        // A group that later starts with an empty directory has the value of its file.
+        World.succeed(new ConfigAdmin(world.admin()).setOnBrokers(Scope.ALL, Map.of(SETTING, Long.toString(before))));
         World.TOPICS.forEach(each -> new ViewSteps.DescribeTopic(each).run(world));
     }
 
