@@ -180,6 +180,9 @@ final class SendTargets {
                 route.queues().stream().noneMatch(queues -> queues.brokerName().equals(ownName));
         if (ownQueues != null && isUnlisted) {
             layout.putIfAbsent(ownName, KeyLayout.writable(ownQueues));
+        } else if (ownQueues != null && ownQueues.writeQueues() > 0) {
+            // The route can be a second old, and name queues that this broker no longer has.
+            layout.replace(ownName, ownQueues.writeQueues());
         }
         return layout.entrySet().stream()
                 .map(group -> new QueueData(group.getKey(), 0, group.getValue(), Permission.WRITE, 0))

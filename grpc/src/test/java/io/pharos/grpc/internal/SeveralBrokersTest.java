@@ -313,6 +313,19 @@ class SeveralBrokersTest {
     }
 
     @Test
+    void messageGroupsAvoidRemovedQueuesBeforeTheRouteDoes() throws Exception {
+        start();
+        Channel client = a.connect("client");
+        assertThat(countAccepted(client)).isEqualTo(40);
+        names.close();
+
+        TopicConfig smaller = new TopicConfig(TOPIC.getName(), 1, 1, 6, 0, false, "SINGLE_TAG", Map.of());
+        a.remoting(a.broker.address(), new CreateTopic(smaller, "TBW102", null));
+
+        assertThat(countAccepted(client)).isEqualTo(40);
+    }
+
+    @Test
     void messageGroupsStayWithAStoppedBrokerUntilItIsRemoved() throws Exception {
         start();
         Channel client = a.connect("client");
