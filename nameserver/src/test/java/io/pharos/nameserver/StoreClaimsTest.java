@@ -157,6 +157,36 @@ class StoreClaimsTest {
         assertThat(master("a", "a:1", FIRST).code()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"RETIRED", "OUTDATED"})
+    void removalOfAGroupSupersedesItsLostStore(State removed) throws Exception {
+        master("a", "a:1", FIRST);
+        master("a", "a:1", SECOND);
+        rig.call(new UnregisterBroker("a", "a:1", "c", 0));
+        rig.call(new ChangeBrokerRoster("a", removed, null));
+        assertThat(master("a", "a:1", "3".repeat(16)).code()).isZero();
+
+        assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(master("a", "a:1", FIRST).code()).isZero();
+    }
+
+    @Test
+    void admissionCoversOnlyTheStoreThatWaitsForIt() throws Exception {
+        master("a", "a:1", FIRST);
+        master("a", "a:1", SECOND);
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
+        assertThat(master("a", "a:1", SECOND).remark()).contains("pharos undrain a");
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(master("a", "a:1", SECOND).code()).isZero();
+
+        assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
+        rig.restart();
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(master("a", "a:1", FIRST).code()).isZero();
+    }
+
     @Test
     void removedGroupReturnsWithSwappedRoles() throws Exception {
         master("a", "x:1", FIRST);

@@ -94,7 +94,7 @@ public final class Membership {
                 && (outdated.stores().containsValue(store)
                         || content.topics().keySet().stream()
                                 .anyMatch(topic -> !SystemTopicNames.contains(topic, broker.cluster(), name)))) {
-            throw outdatedGroups.refuse(broker);
+            throw outdatedGroups.refuse(broker, applicant.claim());
         }
         T result;
         admission.readLock().lock();
@@ -141,7 +141,7 @@ public final class Membership {
             var unused = roster.change(new ChangeBrokerRoster(group.name(), RosterEntry.State.OUTDATED, null));
             routes.rosterChanged().toCompletableFuture().join();
         }
-        return outdatedGroups.refuse(broker);
+        return outdatedGroups.refuse(broker, applicant.claim());
     }
 
     /** Whether a master's store takes the place of another one. Call it before the registration records the store. */
@@ -260,7 +260,7 @@ public final class Membership {
 
     /** Handles CHANGE_BROKER_ROSTER. Blocks on disk I/O. */
     public Reply change(ChangeBrokerRoster request, Exchange exchange) {
-        roster.change(request)
+        roster.change(request, outdatedGroups.waitingStores(request.brokerName()))
                 .ifPresent(before -> Audit.changed(
                         "roster changed",
                         before.name(),

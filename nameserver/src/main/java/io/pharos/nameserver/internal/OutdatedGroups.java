@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.roster.RefusedBroker;
+import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.Names;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** What the tools need to bring an outdated group up to date: where its brokers run, and which topics were deleted without it. Thread-safe. */
 public final class OutdatedGroups {
@@ -24,24 +26,26 @@ public final class OutdatedGroups {
     private static final int MAX_REFUSALS = 256;
 
     private final Clock clock;
-    /** With the monotonic time of the refusal, the oldest first. */
-    private final Map<RefusedBroker, Long> refusals = new LinkedHashMap<>();
+    /** The oldest first. */
+    private final Map<RefusedBroker, Refusal> refusals = new LinkedHashMap<>();
     /** The records that are not stored yet, by namespace and key. */
     private final Map<String, Map<String, Long>> deletions = new ConcurrentHashMap<>();
+
+    private record Refusal(StoreClaim claim, long nanos) {}
 
     OutdatedGroups(Clock clock) {
         this.clock = clock;
     }
 
     /** Remembers a broker, and returns the response to its registration. */
-    synchronized RequestFailed refuse(BrokerIdentity broker) {
+    synchronized RequestFailed refuse(BrokerIdentity broker, StoreClaim claim) {
         refusals.keySet()
                 .removeIf(known -> known.address().equals(broker.address())
                         || (known.name().equals(broker.brokerName()) && known.id() == broker.brokerId()));
         if (refused().size() < MAX_REFUSALS && Names.addressProblem(broker.address()) == null) {
             refusals.put(
                     new RefusedBroker(broker.brokerName(), broker.brokerId(), broker.address()),
-                    clock.monotonicNanos());
+                    new Refusal(claim, clock.monotonicNanos()));
         }
         String name = Quoted.bounded(broker.brokerName());
         return new RequestFailed(
@@ -51,8 +55,21 @@ public final class OutdatedGroups {
     }
 
     synchronized List<RefusedBroker> refused() {
-        refusals.values().removeIf(nanos -> clock.monotonicNanos() - nanos > REFUSAL_LIFETIME.toNanos());
+        refusals.values().removeIf(refusal -> clock.monotonicNanos() - refusal.nanos > REFUSAL_LIFETIME.toNanos());
         return List.copyOf(refusals.keySet());
+    }
+
+    /** Selects the stores of a group's refused brokers. If its master has not tried to register here, it may have any store. */
+    synchronized Predicate<String> waitingStores(String group) {
+        if (refused().stream().noneMatch(broker -> broker.name().equals(group) && broker.id() == 0)) {
+            return store -> true;
+        }
+        List<StoreClaim> claims = refusals.entrySet().stream()
+                .filter(refusal -> refusal.getKey().name().equals(group))
+                .map(refusal -> refusal.getValue().claim)
+                .toList();
+        // Under a controller, a replica that is down now follows the admitted master later.
+        return store -> claims.stream().anyMatch(claim -> claim.origin() != 0 || store.equals(claim.id()));
     }
 
     /** Covers {@code mqadmin}, and users who may delete a topic but not write to the key-value store. */

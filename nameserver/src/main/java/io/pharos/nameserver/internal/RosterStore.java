@@ -169,7 +169,12 @@ public final class RosterStore {
     }
 
     /** Applies an operator's change, and returns the entry before it; empty for an unknown group. */
-    public synchronized Optional<RosterEntry> change(ChangeBrokerRoster change) {
+    public Optional<RosterEntry> change(ChangeBrokerRoster change) {
+        return change(change, store -> true);
+    }
+
+    /** The same, but an admission covers only the selected ones of the {@link SupersededStores}. */
+    synchronized Optional<RosterEntry> change(ChangeBrokerRoster change, Predicate<String> isAdmitted) {
         Optional<RosterEntry> known = find(change.brokerName());
         known.ifPresent(before -> {
             SortedMap<Long, String> replicas = new TreeMap<>(before.replicas());
@@ -178,7 +183,9 @@ public final class RosterStore {
             stores.keySet().removeIf(id -> id.equals(change.removedReplica()));
             RosterEntry next = before.with(replicas, stores, before.lostStore());
             State state = change.state();
-            next = state == null ? next : next.in(state).withMaster(SupersededStores.afterChange(before, state));
+            next = state == null
+                    ? next
+                    : next.in(state).withMaster(SupersededStores.afterChange(before, state, isAdmitted));
             if (change.missedChange()) {
                 next = next.state() == State.MEMBER ? next.withMissedChange(true) : next.in(State.OUTDATED);
             }

@@ -8,6 +8,7 @@ import io.pharos.protocol.internal.roster.StoreClaim;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +47,21 @@ final class SupersededStores {
         return plus(group, group.state() == State.OUTDATED ? group.stores().values() : abandoned, store);
     }
 
-    /** The record of the master after an operator has set the group's state. */
-    static @Nullable MasterStore afterChange(RosterEntry group, State next) {
+    /**
+     * The record of the master after an operator has set the group's state. Every state gives up a lost store.
+     *
+     * @param isAdmitted selects the stores that were brought up to date, if this change admits an outdated group
+     */
+    static @Nullable MasterStore afterChange(RosterEntry group, State next, Predicate<String> isAdmitted) {
         MasterStore master = group.master();
         LostStore lost = group.lostStore();
-        if (master == null || next != State.MEMBER) {
-            return master;
-        } else if (group.state() == State.OUTDATED) {
+        if (master == null) {
+            return null;
+        } else if (group.state() == State.OUTDATED && next == State.MEMBER) {
+            List<String> remaining =
+                    master.superseded().stream().filter(isAdmitted.negate()).toList();
             // If the operator admits an earlier store, the one that stood in for it is no loss.
-            return master.superseded().isEmpty() ? master : master.givenUp().withSuperseded(List.of());
+            return master.superseded().isEmpty() ? master : master.givenUp().withSuperseded(remaining);
         }
         return lost == null ? master : master.withSuperseded(plus(group, List.of(lost.id()), master.id()));
     }
