@@ -188,6 +188,23 @@ class StoreClaimsTest {
     }
 
     @Test
+    void supersededLogIsRefusedAfterAForcedElection() throws Exception {
+        StoreClaim earlier = new StoreClaim(FIRST, 10, false, false);
+        rig.call(registration("a", 0, "x:1", earlier));
+        rig.call(registration("a", 0, "y:1", new StoreClaim(SECOND, 20, false, false)));
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(rig.call(registration("a", 1, "x:1", earlier)).code()).isZero();
+        assertThat(rig.call(registration("a", 0, "x:1", earlier)).remark())
+                .contains("has continued with another store");
+        assertThat(members()).containsExactly("a");
+
+        rig.call(registration("a", 2, "y:1", StoreClaim.of("3".repeat(16))));
+        assertThat(rig.call(registration("a", 0, "x:1", earlier)).remark()).contains("pharos undrain a");
+        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        assertThat(rig.call(registration("a", 0, "x:1", earlier)).code()).isZero();
+    }
+
+    @Test
     void removedGroupReturnsWithSwappedRoles() throws Exception {
         master("a", "x:1", FIRST);
         rig.call(registration("a", 1, "y:1", StoreClaim.of(SECOND)));

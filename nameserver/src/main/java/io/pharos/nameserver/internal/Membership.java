@@ -81,8 +81,9 @@ public final class Membership {
                 && Names.addressProblem(broker.address()) == null) {
             renames.resolve(applicant);
         }
-        Optional<RosterEntry> successor =
-                roster.find(name).filter(group -> SupersededStores.contains(group, applicant.claim()));
+        Optional<RosterEntry> successor = roster.find(name)
+                .filter(group -> SupersededStores.contains(group, applicant.claim())
+                        || SupersededStores.containsLogOf(group, applicant));
         if (successor.isPresent()) {
             throw refuseSuperseded(applicant, successor.get());
         }
@@ -127,8 +128,7 @@ public final class Membership {
         if (group.state() != RosterEntry.State.OUTDATED) {
             boolean isInPlace = group.state() == RosterEntry.State.RETIRED
                     || group.replicas().containsValue(broker.address());
-            if (!isInPlace
-                    || !renames.runningElsewhere(group.name(), broker.address()).isEmpty()) {
+            if (!isInPlace || runsWithPresentStore(group, applicant)) {
                 String name = Quoted.bounded(group.name());
                 return new RequestFailed(
                         ResponseCode.NO_PERMISSION,
@@ -142,6 +142,15 @@ public final class Membership {
             routes.rosterChanged().toCompletableFuture().join();
         }
         return outdatedGroups.refuse(broker, applicant.claim());
+    }
+
+    /** The slaves of an elected master follow its log, so only another master counts against it. */
+    private boolean runsWithPresentStore(RosterEntry group, Applicant applicant) {
+        List<String> others =
+                renames.runningElsewhere(group.name(), applicant.broker().address());
+        return SupersededStores.containsLogOf(group, applicant)
+                ? others.contains(group.replicas().getOrDefault(0L, ""))
+                : !others.isEmpty();
     }
 
     /** Whether a master's store takes the place of another one. Call it before the registration records the store. */

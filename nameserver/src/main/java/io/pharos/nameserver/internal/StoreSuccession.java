@@ -115,7 +115,7 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
         return registrant.claim().origin();
     }
 
-    private static String hex(long value) {
+    static String hex(long value) {
         return HexFormat.of().toHexDigits(value);
     }
 }

@@ -27,6 +27,17 @@ final class SupersededStores {
                 && (claim.origin() == 0 || claim.origin() != master.origin());
     }
 
+    /** Whether an elected master brings a log that the operator has given up. Such a log is listed by its origin. */
+    static boolean containsLogOf(RosterEntry group, Applicant applicant) {
+        MasterStore master = group.master();
+        long origin = applicant.claim().origin();
+        return master != null
+                && applicant.broker().brokerId() == 0
+                && origin != 0
+                && origin != master.origin()
+                && master.superseded().contains(StoreSuccession.hex(origin));
+    }
+
     /** The other group that has continued without a broker's store. A disk that it only had by mistake may return to its own group. */
     static Optional<RosterEntry> formerGroup(List<RosterEntry> groups, String name, StoreClaim claim) {
         boolean isOwn = groups.stream()
