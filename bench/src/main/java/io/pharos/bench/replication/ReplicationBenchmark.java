@@ -13,6 +13,7 @@ import io.pharos.bench.subject.BrokerGroup;
 import io.pharos.bench.subject.Server;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -27,7 +28,7 @@ public final class ReplicationBenchmark extends Benchmark {
     private int regionRate = 50;
 
     public ReplicationBenchmark() {
-        super(15, "two_copies", "three_copies", "failover", "regions");
+        super(15, "two_copies", "three_copies", "failover", "new_master", "regions");
     }
 
     @Override
@@ -49,7 +50,10 @@ public final class ReplicationBenchmark extends Benchmark {
                 } else {
                     sends(workload, runner, master);
                 }
-                if (workload.equals("three_copies")) {
+                if (workload.equals("new_master")) {
+                    master.server().kill();
+                    firstSeconds(runner, group);
+                } else if (workload.equals("three_copies")) {
                     idleControllers(runner, kind, group);
                 }
             }
@@ -75,6 +79,23 @@ public final class ReplicationBenchmark extends Benchmark {
                 Sends sends = new Sends(BrokerGroup.TOPIC, BrokerGroup.QUEUES, 1);
                 Broker.Cost cost = master.measure(() -> generator.keepInFlight(8, turn.time(), sends));
                 return cost.run().figures("message", sends.stored(), cost.spent());
+            });
+        }
+    }
+
+    /** There is one round, because only a replica that has never been the master has not compiled that code. */
+    private static void firstSeconds(Runner runner, BrokerGroup group) throws IOException {
+        Broker master = group.awaitMaster(2);
+        group.prepare(master);
+        try (Generator generator = new Generator(master.port(), 16)) {
+            runner.withRounds(1).measure("after the election", master, WarmUp.NONE, turn -> {
+                Map<String, Double> rates = new HashMap<>();
+                for (int second = 1; second <= 10; second++) {
+                    Sends sends = new Sends(BrokerGroup.TOPIC, BrokerGroup.QUEUES, 1);
+                    var unused = generator.keepInFlight(8, Duration.ofSeconds(1), sends);
+                    rates.put("messages in second " + second, (double) sends.stored());
+                }
+                return rates;
             });
         }
     }

@@ -87,6 +87,11 @@ public final class BrokerGroup implements Closeable {
 
     /** Waits until all replicas are in sync, and returns the master. */
     public Broker awaitMaster() throws IOException {
+        return awaitMaster(brokers.size());
+    }
+
+    /** Waits until exactly so many replicas are in sync, and returns the master. */
+    public Broker awaitMaster(int replicas) throws IOException {
         long start = System.nanoTime();
         while (true) {
             ClusterSnapshot state = ClusterSnapshot.read(admin);
@@ -94,7 +99,7 @@ public final class BrokerGroup implements Closeable {
                     .flatMap(group -> group.replicas().stream())
                     .filter(replica -> replica.problem() == null && !Boolean.FALSE.equals(replica.inSync()))
                     .toList();
-            for (Broker broker : healthy.size() == brokers.size() ? brokers : List.<Broker>of()) {
+            for (Broker broker : healthy.size() == replicas ? brokers : List.<Broker>of()) {
                 if (healthy.stream()
                         .anyMatch(replica -> replica.role() == Replica.Role.MASTER
                                 && replica.address().endsWith(":" + broker.port()))) {
