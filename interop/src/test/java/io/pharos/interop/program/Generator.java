@@ -116,7 +116,8 @@ final class Generator {
                 List.of(Simple.EXPIRE),
                 List.of(Simple.RECREATE),
                 List.of(Simple.ADD_QUEUE)));
-        if (!way.keepsOwnOffsets() && random.nextInt(100) < LANE_PERCENT) {
+        // A broker refuses the lane of a group with order per key.
+        if (!way.keepsOwnOffsets() && random.nextInt(100) < LANE_PERCENT && way != Way.GRPC_KEYS) {
             // Seeks and skips concern one group, so a program has either them or a lane.
             for (Step next :
                     List.of(Step.Lane.GROW_CANARY, Step.Lane.STOP_CANARY, Step.Lane.CLOSE_LANE, Simple.SETTLE)) {
