@@ -10,6 +10,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
@@ -54,6 +55,10 @@ final class Brokers {
 
     String ownName() {
         return ownName;
+    }
+
+    boolean ordersQueues(String group) {
+        return PopMode.ordersQueues(core.group(group));
     }
 
     /** As {@link #call(Caller, String, String, Request, Duration)} for a request that does not wait. */

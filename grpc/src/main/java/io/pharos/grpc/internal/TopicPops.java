@@ -65,6 +65,11 @@ record TopicPops(
         return new TopicPops(brokers, caller, terms, terms.maxMessages(), lite, null);
     }
 
+    /** Whether the group has become ordered since the receive began, so that these pops would break its order. */
+    boolean isOutdated() {
+        return !terms.ordered() && brokers.ordersQueues(terms.group());
+    }
+
     /** The same client's requests for another of its topics. */
     TopicPops withSubscription(String topic, String expressionType, String expression) {
         PopMessage other = new PopMessage(

@@ -153,7 +153,7 @@ final class TopicReceive {
 
     /** Null if the receive has ended, or waits. */
     private TopicWatch.@Nullable Source next() {
-        if (!pops.caller().isOpen()) {
+        if (!pops.caller().isOpen() || pops.isOutdated()) {
             endEmpty();
             return null;
         }

@@ -89,6 +89,18 @@ class WholeTopicTest {
         assertThat(receive(client, naming("a", 0)).bodies()).containsExactly("at once");
     }
 
+    @Test
+    void aReceiveThatWaitsWhileItsGroupBecomesOrderedLeavesTheMessagesToTheNext() throws Exception {
+        start("DIRECT");
+        CompletableFuture<Received> waiting = waitingReceive(naming("a", LONG));
+
+        a.createGroup("{\"groupName\":\"workers\",\"consumeMessageOrderly\":true}");
+        send(client, message("first"));
+
+        assertThat(waiting.get().bodies()).isEmpty();
+        assertThat(receive(client, naming("a", LONG)).bodies()).containsExactly("first");
+    }
+
     /** Apache RocketMQ's tools ask only the brokers in this route for a group's lag. */
     @Test
     void theRouteOfAGroupsRetryTopicHasEveryBrokerGroupThatItReads() throws Exception {
