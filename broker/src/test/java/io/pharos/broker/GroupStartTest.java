@@ -200,6 +200,22 @@ class GroupStartTest {
     }
 
     @Test
+    void subscriptionBeforeItsTopicCountsFromTheTopicsCreation() throws Exception {
+        broker.close();
+        Broker empty = startOther();
+        subscribe(empty, PUSH);
+
+        send(empty, "purged");
+        await().until(() ->
+                ask(empty, new ExchangeGroupStart("g", "T", null)).ext().get("startTimestamp") != null);
+        ask(empty, new PurgeTopic("T", PurgeTopic.ALL, false, List.of()));
+        send(empty, "new0", "new1");
+
+        subscribe(empty, PUSH);
+        assertThat(readFromLast(empty, PUSH)).containsExactly("new0", "new1");
+    }
+
+    @Test
     void idleQueueOfALitePullGroupDeliversNothingFromBeforeItsStart() throws Exception {
         subscribe(broker, LITE_PULL);
         assertThat(readFromLast(broker, LITE_PULL)).isEmpty();

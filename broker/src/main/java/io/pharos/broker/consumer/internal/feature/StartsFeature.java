@@ -2,7 +2,10 @@ package io.pharos.broker.consumer.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.replica;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.cluster.internal.ClusterClient;
@@ -27,17 +30,28 @@ import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Fixes where a group starts when its subscription arrives, on all broker groups of the topic. A gRPC client's settings arrive as a heartbeat too. */
 public final class StartsFeature implements Feature {
+    /** A later heartbeat records the start of a subscription that does not fit. */
+    private static final int MAX_EARLY = 2_000;
+
+    /** The subscriptions of push consumers to topics that this broker lacked. A consumer may stop before its next heartbeat. */
+    private final Cache<Early, Long> connectionsOfEarly =
+            Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_EARLY).build();
+
+    private final Scheduler timer;
     private final Offsets offsets;
     private final Starts starts;
     private final Topics topics;
     private final Clients clients;
     private final StartExchange peers;
     private final Clock clock;
+
+    private record Early(String group, String topic) {}
 
     public StartsFeature(
             FeatureContext context, Offsets offsets, Topics topics, Clients clients, ClusterClient cluster) {
@@ -46,15 +60,33 @@ public final class StartsFeature implements Feature {
         this.clients = clients;
         starts = offsets.positions().starts();
         clock = context.clock();
+        timer = context.timer();
         peers = new StartExchange(cluster, context.config().get().get(BrokerKeys.BROKER_NAME), clock, context.timer());
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.extend(StartPeers.class, peers);
+        topics.onChange(topic -> {
+            if (connectionsOfEarly.asMap().keySet().stream().anyMatch(early -> early.topic.equals(topic))) {
+                timer.schedule(Duration.ZERO, this::recordEarlyStarts);
+            }
+        });
         broker.requests(replica(ExchangeGroupStart.SPEC, Action.UPDATE))
                 .onEventLoop(ExchangeGroupStart.SPEC, Handler.answering((request, exchange) -> exchange(request)))
                 .intercept(HeartBeat.SPEC.code(), this::heartbeat);
+    }
+
+    private void recordEarlyStarts() {
+        connectionsOfEarly.asMap().forEach((early, connection) -> {
+            if (topics.find(early.topic) != null) {
+                connectionsOfEarly.invalidate(early);
+                Member member = clients.member(early.group, connection);
+                if (member != null && member.subscriptions().containsKey(early.topic)) {
+                    subscribed(member, early.topic, false);
+                }
+            }
+        });
     }
 
     private Reply exchange(ExchangeGroupStart request) {
@@ -84,7 +116,7 @@ public final class StartsFeature implements Feature {
             if (!member.membership().isBroadcasting()) {
                 member.subscriptions().keySet().stream()
                         .filter(topic -> !topic.startsWith(Names.RETRY))
-                        .forEach(topic -> subscribed(member.membership(), topic, isNew));
+                        .forEach(topic -> subscribed(member, topic, isNew));
             } else if (isNew) {
                 EndLookups lookups = offsets.positions().endLookups();
                 member.subscriptions()
@@ -95,7 +127,12 @@ public final class StartsFeature implements Feature {
         return reply;
     }
 
-    private void subscribed(Membership member, String topic, boolean isNew) {
+    private void subscribed(Member client, String topic, boolean isNew) {
+        Membership member = client.membership();
+        if (member.isPushed() && topics.find(topic) == null) {
+            connectionsOfEarly.put(
+                    new Early(member.group(), topic), client.connection().id());
+        }
         boolean pops = "CONSUME_POP".equals(member.consumeType());
         if (topics.find(topic) == null || !offsets.replicated().isMaster()) {
             // A consumer that pulls sends its heartbeat to each master. A gRPC consumer may know only this broker.
