@@ -10,6 +10,7 @@ import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.file.FileDeleter;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.queue.TopicExpiry;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,9 +35,11 @@ import java.util.stream.Stream;
 import org.apache.lucene.tests.mockfile.FilterFileChannel;
 import org.apache.lucene.tests.mockfile.FilterFileSystemProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.INTEGRATION)
 class RetentionTest {
     private static final long GIB = 1L << 30;
     private static final int MESSAGES = 300;
