@@ -69,18 +69,8 @@ class ApiGuideTest {
                 .filter(block -> block.contains("class " + name))
                 .findFirst()
                 .orElseThrow();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Files.writeString(directory.resolve(name + ".java"), source).toString()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(name + ".log").toFile())
-                .start();
+        Path file = Files.writeString(directory.resolve(name + ".java"), source);
+        Process process = ServerProcess.startLogged(directory.resolve(name + ".log"), file.toString(), arguments);
         processes.add(process);
         return process;
     }

@@ -101,6 +101,9 @@ class BackupGuideTest {
                             .err())
                     .contains("needs the directory of 'pharos restore --drill'");
             assertThat(offline(asWritten(DRILL)).out()).contains("This is a drill");
+            assertThat(directory.resolve("drill/drill"))
+                    .as("the stored marker, which later releases must read")
+                    .isEmptyFile();
             assertThat(offline("broker --data " + copy).err()).contains("is a backup drill, and b runs at");
             readFromTheDrill();
             sent.addAll(rig.send(1, "after the drill", 1, 10));
@@ -136,22 +139,11 @@ class BackupGuideTest {
 
     private void readFromTheDrill() throws Exception {
         int port = TestPorts.reserve();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-        command.addAll(List.of((asWritten("standalone --drill /tmp/drill -c broker.conf") + " --no-console --port "
-                        + port + " --broker-port " + TestPorts.reserve()
-                        + " --set grpcServerPort=-1 --set metricsPort=-1 --set nameserver.metricsPort=-1 --set mappedFileSizeCommitLog=1048576")
-                .split(" ", -1)));
+        String line = asWritten("standalone --drill /tmp/drill -c broker.conf") + " --no-console --port "
+                + port + " --broker-port " + TestPorts.reserve()
+                + " --set grpcServerPort=-1 --set metricsPort=-1 --set nameserver.metricsPort=-1 --set mappedFileSizeCommitLog=1048576";
         Path log = directory.resolve("drill.log");
-        Process copy = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        Process copy = ServerProcess.startLogged(log, Main.class.getName(), line.split(" ", -1));
         try {
             await().untilAsserted(() -> assertThat(log).content().contains("Ctrl-C"));
             assertThat(offline("consume clicks --count 5 --idle 1m -n 127.0.0.1:" + port)

@@ -30,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -147,18 +146,7 @@ class ConsoleCommandTest {
     /** Runs a command in its own process until the console at the printed URL reports the broker. Returns its output. */
     private String serveAndQuery(String line) throws Exception {
         Path log = directory.resolve("output.log");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-        command.addAll(List.of(line.split(" ", -1)));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        Process process = ServerProcess.startLogged(log, Main.class.getName(), line.split(" ", -1));
         try {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(Files.readString(log)).contains("Ctrl-C stops."));

@@ -7,18 +7,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.drain.Blocker;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
+import io.pharos.admin.internal.drain.IgnoredByDrain;
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -176,6 +180,27 @@ class DrainTest {
         cluster.ok("undrain old");
         cluster.ok("fence set old --reason drain -y");
         assertThat(cluster.fails("drain status old")).contains("--ignore-group billing");
+    }
+
+    /** The entry is stored on name servers, so never change its text here. */
+    @Test
+    void storedListsOfADrainKeepTheirMeaning() {
+        cluster.ok("fence set old -y");
+        AdminClient client = old.client();
+        long since = new FenceAdmin(client)
+                .list(client.nameServers()).value().stream()
+                        .mapToLong(fence -> fence.since().toEpochMilli())
+                        .max()
+                        .orElseThrow();
+        for (String nameServer : client.nameServers()) {
+            client.call(nameServer, new PutKvConfig("PHAROS_DRAIN", "old", since + " billing,audit orders mq:8081"));
+        }
+
+        assertThat(new IgnoredByDrain(old)
+                        .addTo(new DrainOptions(false, false, Set.of(), Set.of(), Duration.ZERO, Set.of())))
+                .returns(Set.of("billing", "audit"), DrainOptions::ignoredGroups)
+                .returns(Set.of("orders"), DrainOptions::ignoredTopics)
+                .returns(Set.of("mq:8081"), DrainOptions::ignoredEndpoints);
     }
 
     @Test

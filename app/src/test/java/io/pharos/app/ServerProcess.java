@@ -34,6 +34,20 @@ final class ServerProcess implements AutoCloseable {
 
     /** Starts a program with further JVM options. */
     ServerProcess(List<String> options, Class<?> program, List<String> arguments) throws IOException {
+        List<String> command = javaCommand(options, program.getName(), arguments);
+        process = new ProcessBuilder(command).start();
+        out = process.inputReader(StandardCharsets.UTF_8);
+    }
+
+    /** Starts a class or a source file, with all its output in a file. */
+    static Process startLogged(Path log, String program, String... arguments) throws IOException {
+        return new ProcessBuilder(javaCommand(List.of(), program, List.of(arguments)))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
+    private static List<String> javaCommand(List<String> options, String program, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -45,10 +59,9 @@ final class ServerProcess implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path")));
         command.addAll(options);
-        command.add(program.getName());
+        command.add(program);
         command.addAll(arguments);
-        process = new ProcessBuilder(command).start();
-        out = process.inputReader(StandardCharsets.UTF_8);
+        return command;
     }
 
     /** Starts a broker with small files in this directory. */
