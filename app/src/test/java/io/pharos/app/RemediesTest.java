@@ -168,6 +168,7 @@ class RemediesTest {
                         },
                         () -> {}),
                 new Row("[store_replaced] b", "broker add", () -> {
+                    failMountTwice();
                     stop("b");
                     discard("b");
                     stored.get("b").clear();
@@ -317,6 +318,33 @@ class RemediesTest {
         revoked.add(secret);
         secret = "next-secret-" + count;
         cluster.expect(exitCode, signed("user rotate shop --overlap 0s --secret-file " + credentials("shop", secret)));
+    }
+
+    /** The directory below the mount point has a secret that was revoked between the two failures. */
+    private void failMountTwice() throws Exception {
+        String address = broker("b").ref().address();
+        String[] settings = {"brokerName=b", "listenPort=" + address.substring(address.indexOf(':') + 1)};
+        swapDisk("b", "unmounted", settings);
+        awaitHealthy("b", 1);
+        ok("broker add b");
+        swapDisk("unmounted", "b", settings);
+        awaitNoFinding();
+        rotate(0);
+
+        swapDisk("b", "unmounted", settings);
+
+        await().untilAsserted(() -> assertThat(doctor()).contains("mount the present disk"));
+        assertThatThrownBy(() -> send(BrokerClient.at(admin, address), revoked.get(revoked.size() - 1)))
+                .hasMessageContaining("refuse this broker's store");
+        swapDisk("unmounted", "b", settings);
+        awaitNoFinding();
+        checkMessagesAndRights();
+    }
+
+    private void swapDisk(String from, String to, String... settings) throws Exception {
+        cluster.stopBroker(from);
+        awaitGone("b");
+        launch(to, settings);
     }
 
     private void drain(String name) throws IOException {

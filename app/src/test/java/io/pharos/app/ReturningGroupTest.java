@@ -1,6 +1,7 @@
 package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.access.BrokerUsers;
@@ -14,6 +15,7 @@ import io.pharos.base.Clock;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.suite.internal.Tags;
@@ -107,6 +109,7 @@ class ReturningGroupTest {
         assertThat(cluster.ok("undrain b --dry-run"))
                 .contains("delete topic gone", "delete user former", "create user clerk");
         assertThat(b.topics()).containsKey("gone");
+        assertThatThrownBy(() -> TestCluster.read(b, "reused", 0)).hasMessageContaining("refuse this broker's store");
         ok("undrain b", "acl check clerk Pub Topic:orders -b b");
 
         assertThat(BrokerUsers.of(b).list()).isEqualTo(BrokerUsers.of(a).list());
@@ -228,6 +231,17 @@ class ReturningGroupTest {
 
         assertThat(cluster.ok("user list")).doesNotContain("shop");
         await().ignoreExceptions().untilAsserted(() -> TestCluster.send(b, "late", "replicated"));
+    }
+
+    @Test
+    void brokerServesWhileOneNameServerAdmitsItsStore() throws Exception {
+        stopB();
+        a.client().call(cluster.nameServer(1).address(), new ChangeBrokerRoster("b", RosterEntry.State.OUTDATED, null));
+        startRefused();
+        await().until(() -> Roster.read(a.client()).registered().contains("b"));
+
+        await().ignoreExceptions().untilAsserted(() -> TestCluster.send(b, "orders", "served"));
+        assertThat(TestCluster.read(b, "orders", 0)).hasSize(1);
     }
 
     @Test

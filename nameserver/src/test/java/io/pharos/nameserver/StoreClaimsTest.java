@@ -68,6 +68,15 @@ class StoreClaimsTest {
         return rig.call(registration(name, 0, address, StoreClaim.of(store)));
     }
 
+    private void remove() throws Exception {
+        rig.call(new UnregisterBroker("a", "a:1", "c", 0));
+        rig.call(new ChangeBrokerRoster("a", State.RETIRED, null));
+    }
+
+    private Command securedMaster(String name, String address, String store) throws Exception {
+        return rig.call(registration(name, 0, address, new StoreClaim(store, 0, false, false, true)));
+    }
+
     private BrokerRoster roster() throws Exception {
         return BrokerRoster.decode(rig.call(new GetBrokerRoster()).body());
     }
@@ -106,7 +115,7 @@ class StoreClaimsTest {
         rig.call(new UnregisterBroker("a", "a:1", "c", 0));
         assertThat(master("b", "b:1", FIRST).ext().get(StoreId.CLONE)).isNotNull();
         rig.restart();
-        assertThat(rig.call(registration("b", 0, "b:1", new StoreClaim(FIRST, 0, false, true)))
+        assertThat(rig.call(registration("b", 0, "b:1", new StoreClaim(FIRST, 0, false, true, false)))
                         .code())
                 .isEqualTo(ResponseCode.NO_PERMISSION);
         assertThat(members()).containsExactly("a");
@@ -135,13 +144,36 @@ class StoreClaimsTest {
         assertThat(master("b", "a:1", FIRST).remark()).contains("group a has continued without this store");
         assertThat(members()).containsExactly("a");
         assertThat(master("a", "elsewhere:1", FIRST).remark()).contains("has continued with another store");
+        assertThat(master("a", "a:1", FIRST).remark()).contains("pharos broker remove a");
         assertThat(master("a", "a:1", SECOND).code()).isZero();
+        remove();
         assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
 
         rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
         assertThat(master("a", "a:1", FIRST).code()).isZero();
         assertThat(roster().groups().get(0).lostStore()).isNull();
-        assertThat(master("a", "a:1", SECOND).remark()).contains("pharos undrain a");
+        assertThat(master("a", "a:1", SECOND).remark()).contains("has continued with another store");
+    }
+
+    @Test
+    void directoryThatStoodInForASecuredStoreIsRefusedAndLocksNobodyOut() throws Exception {
+        for (String store : List.of(FIRST, SECOND, SECOND, FIRST)) {
+            assertThat(securedMaster("a", "a:1", store).code()).isZero();
+        }
+        rig.restart();
+
+        assertThat(securedMaster("a", "a:1", SECOND).remark()).contains("mount the present disk");
+        assertThat(securedMaster("a", "a:1", FIRST).code()).isZero();
+    }
+
+    @Test
+    void securedBrokerWithACopiedNameCanTakeAnother() throws Exception {
+        securedMaster("a", "a:1", FIRST);
+        securedMaster("a", "b:1", SECOND);
+        securedMaster("a", "a:1", FIRST);
+
+        assertThat(securedMaster("b", "b:1", SECOND).code()).isZero();
+        assertThat(members()).containsExactly("a", "b");
     }
 
     @Test
@@ -165,6 +197,7 @@ class StoreClaimsTest {
         rig.call(new UnregisterBroker("a", "a:1", "c", 0));
         rig.call(new ChangeBrokerRoster("a", removed, null));
         assertThat(master("a", "a:1", "3".repeat(16)).code()).isZero();
+        remove();
 
         assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
         rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
@@ -175,11 +208,12 @@ class StoreClaimsTest {
     void admissionCoversOnlyTheStoreThatWaitsForIt() throws Exception {
         master("a", "a:1", FIRST);
         master("a", "a:1", SECOND);
-        rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
+        remove();
         assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
         assertThat(master("a", "a:1", SECOND).remark()).contains("pharos undrain a");
         rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
         assertThat(master("a", "a:1", SECOND).code()).isZero();
+        remove();
 
         assertThat(master("a", "a:1", FIRST).remark()).contains("pharos undrain a");
         rig.restart();
@@ -189,9 +223,9 @@ class StoreClaimsTest {
 
     @Test
     void supersededLogIsRefusedAfterAForcedElection() throws Exception {
-        StoreClaim earlier = new StoreClaim(FIRST, 10, false, false);
+        StoreClaim earlier = new StoreClaim(FIRST, 10, false, false, false);
         rig.call(registration("a", 0, "x:1", earlier));
-        rig.call(registration("a", 0, "y:1", new StoreClaim(SECOND, 20, false, false)));
+        rig.call(registration("a", 0, "y:1", new StoreClaim(SECOND, 20, false, false, false)));
         rig.call(new ChangeBrokerRoster("a", State.MEMBER, null));
         assertThat(rig.call(registration("a", 1, "x:1", earlier)).code()).isZero();
         assertThat(rig.call(registration("a", 0, "x:1", earlier)).remark())
@@ -283,17 +317,17 @@ class StoreClaimsTest {
         rig.call(registration("a", 1, "x:1", StoreClaim.of(FIRST)));
         assertThat(master("a", "y:1", SECOND).ext().get(StoreId.CHANGE)).isNull();
 
-        rig.call(registration("a", 0, "z:1", new StoreClaim("3".repeat(16), 0, true, false)));
+        rig.call(registration("a", 0, "z:1", new StoreClaim("3".repeat(16), 0, true, false, false)));
         assertThat(roster().groups().get(0).master().change()).isEmpty();
     }
 
     @Test
     void restoredLogThatReturnsOnAnyReplicaIsAChangeOfStore() throws Exception {
-        rig.call(registration("a", 0, "x:1", new StoreClaim(FIRST, 10, true, false)));
-        String loss = rig.call(registration("a", 0, "x:1", new StoreClaim(SECOND, 20, false, false)))
+        rig.call(registration("a", 0, "x:1", new StoreClaim(FIRST, 10, true, false, false)));
+        String loss = rig.call(registration("a", 0, "x:1", new StoreClaim(SECOND, 20, false, false, false)))
                 .ext()
                 .get(StoreId.CHANGE);
-        Command back = rig.call(registration("a", 0, "y:1", new StoreClaim("3".repeat(16), 10, true, false)));
+        Command back = rig.call(registration("a", 0, "y:1", new StoreClaim("3".repeat(16), 10, true, false, false)));
         assertThat(back.ext().get(StoreId.CHANGE)).isNotNull().isNotEqualTo(loss);
         assertThat(roster().groups().get(0).lostStore()).isNull();
     }

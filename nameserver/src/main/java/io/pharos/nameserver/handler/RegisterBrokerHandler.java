@@ -5,9 +5,9 @@ import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
 import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.internal.Applicant;
-import io.pharos.nameserver.internal.CloneRefused;
 import io.pharos.nameserver.internal.Internals;
 import io.pharos.nameserver.internal.Membership;
+import io.pharos.nameserver.internal.StoreClaimRefused;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Origin;
@@ -115,9 +115,6 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             ExtFields notices = membership.storeNotices(header.identity());
             response.complete(
                     reply(result, replacesStore ? Networks.plus(notices, StoreId.REPLACES, "true") : notices));
-        } catch (CloneRefused clone) {
-            observer.registered(Outcome.REFUSED, request.body().remaining());
-            response.complete(clone.reply());
         } catch (RuntimeException failure) {
             refuse(request, header.identity(), connection, failure, response);
         }
@@ -134,7 +131,13 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             RuntimeException failure,
             CompletableFuture<Reply> response) {
         observer.registered(Outcome.REFUSED, request.body().remaining());
-        routes.refused(identity, connection).whenComplete((done, ignored) -> response.completeExceptionally(failure));
+        routes.refused(identity, connection).whenComplete((done, ignored) -> {
+            if (failure instanceof StoreClaimRefused refusal) {
+                response.complete(refusal.reply());
+            } else {
+                response.completeExceptionally(failure);
+            }
+        });
     }
 
     private RegistrationDecoder.Decoded decode(RegisterBroker request, int version, BrokerIdentity identity) {

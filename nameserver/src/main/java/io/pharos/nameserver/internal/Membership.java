@@ -69,8 +69,7 @@ public final class Membership {
         String store = applicant.claim().id();
         Optional<RosterEntry> former = SupersededStores.formerGroup(roster.groups(), name, applicant.claim());
         if (former.isPresent()) {
-            throw new RequestFailed(
-                    ResponseCode.NO_PERMISSION,
+            throw new StoreClaimRefused(
                     "broker group " + Quoted.bounded(former.get().name())
                             + " has continued without this store, which may have revoked rights;"
                             + " start this broker with an empty directory, or with that group's brokerName");
@@ -120,22 +119,22 @@ public final class Membership {
     }
 
     /**
-     * An old disk in place of the present one makes the group outdated, so that the tools can bring it up to date. An old machine
-     * elsewhere must not do that, or it would lock the group out during a restart.
+     * The group becomes outdated, so that the tools can bring the old store up to date. That locks out its present store, so the
+     * operator must have chosen it, by a removal or a forced election.
      */
-    private RequestFailed refuseSuperseded(Applicant applicant, RosterEntry group) {
+    private StoreClaimRefused refuseSuperseded(Applicant applicant, RosterEntry group) {
         BrokerIdentity broker = applicant.broker();
         if (group.state() != RosterEntry.State.OUTDATED) {
-            boolean isInPlace = group.state() == RosterEntry.State.RETIRED
-                    || group.replicas().containsValue(broker.address());
-            if (!isInPlace || runsWithPresentStore(group, applicant)) {
+            boolean isChosen = group.state() == RosterEntry.State.RETIRED
+                    || (SupersededStores.containsLogOf(group, applicant)
+                            && group.replicas().containsValue(broker.address()));
+            if (!isChosen || runsWithPresentStore(group, applicant)) {
                 String name = Quoted.bounded(group.name());
-                return new RequestFailed(
-                        ResponseCode.NO_PERMISSION,
-                        "broker group " + name
-                                + " has continued with another store, and this one may have revoked rights;"
-                                + " start this broker with an empty directory. To return to this store, stop the group and run"
-                                + " 'pharos broker remove " + name + "'");
+                return new StoreClaimRefused("broker group " + name
+                        + " has continued with another store, and this one may have revoked rights;"
+                        + " mount the present disk, or start this broker with an empty directory."
+                        + " To return to this store, stop the group and run"
+                        + " 'pharos broker remove " + name + "'");
             }
             applicant.requireOwner().accept(group.name());
             var unused = roster.change(new ChangeBrokerRoster(group.name(), RosterEntry.State.OUTDATED, null));

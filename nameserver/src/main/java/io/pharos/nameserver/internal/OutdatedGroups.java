@@ -4,8 +4,6 @@ import io.pharos.base.Clock;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.roster.RefusedBroker;
 import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.Subject;
@@ -38,7 +36,7 @@ public final class OutdatedGroups {
     }
 
     /** Remembers a broker, and returns the response to its registration. */
-    synchronized RequestFailed refuse(BrokerIdentity broker, StoreClaim claim) {
+    synchronized StoreClaimRefused refuse(BrokerIdentity broker, StoreClaim claim) {
         refusals.keySet()
                 .removeIf(known -> known.address().equals(broker.address())
                         || (known.name().equals(broker.brokerName()) && known.id() == broker.brokerId()));
@@ -48,8 +46,7 @@ public final class OutdatedGroups {
                     new Refusal(claim, clock.monotonicNanos()));
         }
         String name = Quoted.bounded(broker.brokerName());
-        return new RequestFailed(
-                ResponseCode.NO_PERMISSION,
+        return new StoreClaimRefused(
                 "broker " + name + " has missed a deletion or a change of rights since it was drained or"
                         + " removed; bring it up to date with 'pharos undrain " + name + "'");
     }

@@ -68,7 +68,7 @@ final class Renames {
         this.unregister = unregister;
     }
 
-    /** Prepares the roster for a registration, or throws {@link CloneRefused}. Blocks for the route writer. */
+    /** Prepares the roster for a registration, or throws {@link StoreClaimRefused}. Blocks for the route writer. */
     synchronized void resolve(Applicant applicant) {
         BrokerIdentity broker = applicant.broker();
         String store = applicant.claim().id();
@@ -122,7 +122,7 @@ final class Renames {
         if (earlier != null || refusals.size() < RosterStore.MAX_GROUPS) {
             refusals.put(address, new Refusal(clone, applicant.connection(), originals, clock.monotonicNanos()));
         }
-        throw new CloneRefused(clone, isCertain);
+        throw new StoreClaimRefused(clone, isCertain);
     }
 
     /** A container without a volume returns with a new name and a new store. It succeeds a cluster's only broker at its address. */

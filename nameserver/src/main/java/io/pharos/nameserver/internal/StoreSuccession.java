@@ -41,9 +41,15 @@ record StoreSuccession(RosterEntry group, Registrant registrant, String store) {
 
     /** The store that a fixed master replaces without a reported loss, so that no later change waits for it. */
     private List<String> abandoned(@Nullable MasterStore last) {
-        return last != null && isGivenUp(last) && !registrant.isElected() && origin() == 0 && replaces(last)
-                ? List.of(last.id())
-                : List.of();
+        if (last == null || registrant.isElected() || origin() != 0 || !replaces(last)) {
+            return List.of();
+        }
+        return isGivenUp(last) || (registrant.claim().isSecured() && wasStandIn(last)) ? List.of(last.id()) : List.of();
+    }
+
+    /** The directory below a mount point serves again whenever the mount fails, with the users that it had the last time. */
+    private boolean wasStandIn(MasterStore last) {
+        return group.hasLost(store) && last.address().equals(registrant.broker().address());
     }
 
     private boolean isGivenUp(MasterStore last) {

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores without which a group has continued: a retired or outdated one that another store has replaced, and a lost one that the
- * operator has given up. They get no revocation or deletion, so they must not serve again until they are brought up to date.
+ * The stores without which a group has continued: a retired or outdated one that another store has replaced, a lost one that the
+ * operator has given up, and one that stood in for a secured broker's disk. They get no revocation or deletion, so they must not
+ * serve again until they are brought up to date.
  */
 final class SupersededStores {
     private SupersededStores() {}

@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param origin under a controller, when the log's first epoch began, which all its replicas share; otherwise 0
  * @param isInherited whether the store had messages before it had its identity, as after a restore or a takeover
  * @param isClone whether a name server has seen another group run with this store since the broker started
+ * @param isSecured whether the broker authenticates its callers
  */
-public record StoreClaim(@Nullable String id, long origin, boolean isInherited, boolean isClone) {
+public record StoreClaim(@Nullable String id, long origin, boolean isInherited, boolean isClone, boolean isSecured) {
     private static final String ORIGIN = "pharosLogOrigin";
     private static final String INHERITED = "pharosInheritedStore";
+    private static final String SECURED = "pharosSecuredStore";
 
     public static StoreClaim of(@Nullable String id) {
-        return new StoreClaim(id, 0, false, false);
+        return new StoreClaim(id, 0, false, false, false);
     }
 
     /** Ignores malformed fields, because the broker can serve without them. */
@@ -27,7 +29,8 @@ public record StoreClaim(@Nullable String id, long origin, boolean isInherited, 
                 id != null && StoreId.isValid(id) ? id : null,
                 origin != null && origin.matches("[0-9]{1,18}") ? Long.parseLong(origin) : 0,
                 fields.get(INHERITED) != null,
-                fields.get(StoreId.CLONE) != null);
+                fields.get(StoreId.CLONE) != null,
+                fields.get(SECURED) != null);
     }
 
     public ExtFields toExt() {
@@ -36,6 +39,7 @@ public record StoreClaim(@Nullable String id, long origin, boolean isInherited, 
                 .put(ORIGIN, origin == 0 ? null : Long.toString(origin))
                 .put(INHERITED, isInherited ? "true" : null)
                 .put(StoreId.CLONE, isClone ? "true" : null)
+                .put(SECURED, isSecured ? "true" : null)
                 .build();
     }
 }

@@ -19,6 +19,9 @@ public final class StoreId {
     /** The field of a refusal that says that the store is a copy. The broker repeats it in its later registrations. */
     public static final String CLONE = "pharosClone";
 
+    /** The field of a refusal that says that the store must not serve clients. */
+    public static final String REFUSED = "pharosStoreRefused";
+
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}");
 
     private StoreId() {}

@@ -19,8 +19,10 @@
  *   <li>{@code pharosLogOrigin} in a registration: under a controller, when the log's first epoch began
  *   <li>{@code pharosInheritedStore} in a registration: the store had messages before it had its identity, as after a
  *       restore.
+ *   <li>{@code pharosSecuredStore} in a registration: the broker authenticates its callers.
  *   <li>{@code pharosStoreChange} in the response: the id of the group's last change of store, for a day
  *   <li>{@code pharosFormerName} in the response: {@code CLUSTER/NAME} before the last rename
+ *   <li>{@code pharosStoreRefused} in a refusal: the store is outdated, superseded or a clone.
  *   <li>{@code pharosClone} in a refusal, and in later registrations: another group runs with this store. The roster lists
  *       refused brokers in {@code clones}, with {@code name}, {@code address} and {@code original}.
  * </ul>

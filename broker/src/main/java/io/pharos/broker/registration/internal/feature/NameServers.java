@@ -5,6 +5,7 @@ import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.registration.BrokerState;
 import io.pharos.broker.registration.Farewell;
 import io.pharos.broker.registration.NameLookup;
@@ -87,7 +88,7 @@ public final class NameServers implements AutoCloseable {
                 calls,
                 new Registrar.Tools(client::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
         registrar.advertise(config.get(BrokerKeys.ADVERTISED_ADDRESSES));
-        store = new StoreIdentity(config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
+        store = new StoreIdentity(config.place(BrokerKeys.STORE_PATH_ROOT_DIR), AccessKeys.authenticates(config));
         registrar.describeStore(store::fields, store::responded);
     }
 

@@ -12,17 +12,26 @@ import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.registration.BrokerState;
 import io.pharos.broker.registration.NameServerStatus;
 import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.ServicePermission;
 import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
+import io.pharos.remoting.Exchange;
 import io.pharos.server.AccessSetup;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Registers the broker's topics with the name servers. Replication decides the role. */
 public final class RegistrationFeature implements Feature {
@@ -62,6 +71,7 @@ public final class RegistrationFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         nameServers.enter(broker.requests(server(NotifyMinBrokerIdChange.SPEC, Action.UPDATE)));
+        broker.stage(Stage.ROLE, request -> sendsOrReceives(request) ? this::requireAdmittedStore : null);
         broker.onConfigure(this::configure);
         broker.metrics(this::show);
         broker.runtimeInfo(this::runtimeInfo);
@@ -74,6 +84,22 @@ public final class RegistrationFeature implements Feature {
         broker.onStop(
                 StopStage.LEAVE, report -> report.unnotified(nameServers.leave().untold()));
         broker.onStop(StopStage.CLOSE, report -> nameServers.close());
+    }
+
+    private static boolean sendsOrReceives(RequestDescriptor<?> request) {
+        return request.authorization().waits()
+                || (request.action() == Action.PUB && request.servedBy() != RequestDescriptor.ServedBy.ANY_REPLICA);
+    }
+
+    /** Clients with a cached route still arrive at a refused store, where no consumer would find their messages. */
+    private CompletionStage<Reply> requireAdmittedStore(
+            Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        if (nameServers.store().isRefused() && nameServers.status().stream().noneMatch(NameServerStatus::registered)) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "the name servers refuse this broker's store; see 'pharos doctor'");
+        }
+        return handler.get();
     }
 
     private void configure(BrokerConfig next) {

@@ -18,6 +18,7 @@ public final class StoreIdentity {
     private final boolean isIdNew;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private StoreClaim claim;
+    private volatile boolean isRefused;
 
     /** Its methods must not block. */
     public interface Listener {
@@ -28,9 +29,9 @@ public final class StoreIdentity {
         void accepted(ExtFields notices);
     }
 
-    StoreIdentity(Path directory) {
+    StoreIdentity(Path directory, boolean isSecured) {
         isIdNew = !StoreIdFile.exists(directory);
-        claim = StoreClaim.of(StoreIdFile.load(directory, FileOps.system()));
+        claim = new StoreClaim(StoreIdFile.load(directory, FileOps.system()), 0, false, false, isSecured);
     }
 
     public void listen(Listener listener) {
@@ -39,14 +40,15 @@ public final class StoreIdentity {
 
     /** Call it before the broker appends to the log that it has opened. */
     synchronized void opened(long logEnd) {
-        claim = new StoreClaim(claim.id(), 0, isIdNew && logEnd > 0, false);
+        claim = new StoreClaim(claim.id(), 0, isIdNew && logEnd > 0, false, claim.isSecured());
     }
 
     /** Under a controller, the log's first epoch identifies the store of a whole group. */
     public synchronized void elected(List<Epoch> epochs) {
         if (!epochs.isEmpty()) {
             Epoch first = epochs.get(0);
-            claim = new StoreClaim(claim.id(), first.incarnation(), first.start() > 0, claim.isClone());
+            claim = new StoreClaim(
+                    claim.id(), first.incarnation(), first.start() > 0, claim.isClone(), claim.isSecured());
         }
     }
 
@@ -58,7 +60,17 @@ public final class StoreIdentity {
         listeners.forEach(listener -> listener.announced(brokerId == 0, attempt));
     }
 
+    /** Whether a name server has refused this store, and none has accepted it since. */
+    boolean isRefused() {
+        return isRefused;
+    }
+
     void responded(Command response, long brokerId) {
+        if (response.code() == ResponseCode.SUCCESS) {
+            isRefused = false;
+        } else if (response.ext().get(StoreId.REFUSED) != null) {
+            isRefused = true;
+        }
         if (response.ext().get(StoreId.CLONE) != null) {
             markAsClone();
         } else if (response.code() == ResponseCode.SUCCESS && brokerId == 0) {
@@ -67,6 +79,6 @@ public final class StoreIdentity {
     }
 
     private synchronized void markAsClone() {
-        claim = new StoreClaim(claim.id(), claim.origin(), claim.isInherited(), true);
+        claim = new StoreClaim(claim.id(), claim.origin(), claim.isInherited(), true, claim.isSecured());
     }
 }
