@@ -58,6 +58,9 @@ final class ClientSession implements VerifiedConnection {
     /** For a client that calls without a stream. Some SDKs reopen theirs only after minutes, or never. */
     private static final long WITHOUT_STREAM_NANOS = Duration.ofSeconds(90).toNanos();
 
+    /** Three heartbeats of the Node.js SDK. */
+    private static final long SILENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
     private static final int MAX_PENDING_COMMANDS = 16;
 
     /** A client has a stream for each address by which it knows this broker. */
@@ -79,6 +82,7 @@ final class ClientSession implements VerifiedConnection {
     private final Set<String> halfMessageTopics = new HashSet<>();
     private SortedMap<String, Membership> memberships = new TreeMap<>();
     private boolean hasSettings;
+    private boolean isRegistered;
     private volatile Sdk sdk;
     private volatile boolean pushConsumer;
     private volatile long requestTimeoutMillis;
@@ -281,6 +285,7 @@ final class ClientSession implements VerifiedConnection {
         HeartBeatBody body;
 
         synchronized (this) {
+            isRegistered = true;
             // A consumer that has reconnected may send its settings only after minutes.
             boolean lacksSubscriptions = !hasSettings && !memberships.isEmpty();
             body = new HeartBeatBody(
@@ -295,6 +300,25 @@ final class ClientSession implements VerifiedConnection {
 
     boolean hasLeft(long nowNanos) {
         return streams.isEmpty() && nowNanos - heardNanos > graceNanos;
+    }
+
+    /** Whether only the leaked stream of a stopped consumer seems to be left. */
+    boolean isAbandoned(long nowNanos) {
+        return sdk.has(Sdk.Bug.RECONNECTS_AFTER_SHUTDOWN)
+                && nowNanos - heardNanos > SILENCE_NANOS
+                && isMember()
+                && renewals.size() == 0;
+    }
+
+    /** Leaves the group until the next heartbeat. The stream stays open, because the client would join again with a new one. */
+    void unregister() {
+        synchronized (this) {
+            if (!isRegistered) {
+                return;
+            }
+            isRegistered = false;
+        }
+        core.closed(this);
     }
 
     /** The client has responded to a command. */

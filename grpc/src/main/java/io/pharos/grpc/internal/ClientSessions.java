@@ -204,6 +204,8 @@ final class ClientSessions {
                                 ? moved.contains(session.clientId(), topics)
                                 : CompletableFuture.completedFuture(false));
                 end(id, session);
+            } else if (session.isAbandoned(now)) {
+                session.unregister();
             } else {
                 session.renewals().renewDue();
                 if ((scan + session.id()) % BroadcastJoins.REFRESH_PERIOD.dividedBy(SCAN_PERIOD) == 0) {

@@ -27,6 +27,8 @@ record Sdk(Language language, String version) {
         IGNORES_LISTED_DELAYS(Language.NODE_JS, ALL_VERSIONS),
         /** A push consumer that stops just after its start goes on receiving, and fails each message without its listener. */
         RECEIVES_AFTER_SHUTDOWN(Language.NODE_JS, ALL_VERSIONS),
+        /** A client that has shut down may go on reopening its telemetry stream, with its settings. */
+        RECONNECTS_AFTER_SHUTDOWN(Language.NODE_JS, ALL_VERSIONS),
         /** It takes the seconds of an exponential retry policy for milliseconds. */
         READS_SECONDS_AS_MILLIS(Language.NODE_JS, "1.0.8"),
         /** It replaces an exponential retry policy by 17 attempts, a second apart, and drops fractions of a second. */

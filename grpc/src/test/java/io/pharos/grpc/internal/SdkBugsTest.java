@@ -11,6 +11,7 @@ import static io.pharos.grpc.internal.GrpcRig.resource;
 import static io.pharos.grpc.internal.GrpcRig.send;
 import static io.pharos.grpc.internal.GrpcRig.stub;
 import static io.pharos.grpc.internal.GrpcRig.telemetry;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +23,7 @@ import apache.rocketmq.v2.Digest;
 import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.ReceiveMessageRequest;
@@ -30,6 +32,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.Channel;
 import io.pharos.grpc.internal.GrpcRig.Exchange;
 import io.pharos.grpc.internal.GrpcRig.Received;
+import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.suite.internal.Tags;
@@ -263,6 +266,42 @@ class SdkBugsTest {
         assertStatus(stub(next).heartbeat(heartbeat).getStatus(), Code.OK, "");
         assertThat(consume(next, 2)).containsExactly("m1", "m2");
         assertThat(deadLetters()).isEqualTo("1");
+    }
+
+    /** As a member, it would keep its lane open, and the lane's messages from the base group. */
+    @Test
+    void streamThatNodeLeaksAtItsShutdownKeepsNoMember() throws Exception {
+        Channel node = connect("node", "HTTP");
+        Exchange<TelemetryCommand, TelemetryCommand> leaked = join(node, Language.NODE_JS);
+        join(connect("java", "JAVA"), Language.JAVA);
+        await().untilAsserted(() -> assertThat(members()).contains("node", "java"));
+
+        clock.skip(31_000);
+
+        await().untilAsserted(() -> assertThat(members()).contains("java").doesNotContain("node"));
+        HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
+                .setGroup(GROUP)
+                .setClientType(ClientType.PUSH_CONSUMER)
+                .build();
+        assertStatus(stub(node).heartbeat(heartbeat).getStatus(), Code.OK, "");
+        assertThat(members()).contains("node", "Orders");
+        assertThat(leaked.ended).isNotDone();
+    }
+
+    private static Exchange<TelemetryCommand, TelemetryCommand> join(Channel client, Language language)
+            throws InterruptedException {
+        TelemetryCommand.Builder settings = GrpcRig.settings(ClientType.PUSH_CONSUMER).toBuilder();
+        settings.getSettingsBuilder().getUserAgentBuilder().setLanguage(language);
+        Exchange<TelemetryCommand, TelemetryCommand> stream = telemetry(client);
+        stream.call.sendMessage(settings.build());
+        stream.next();
+        return stream;
+    }
+
+    private String members() {
+        return UTF_8.decode(rig.remoting(new GetConsumerConnectionList(GROUP.getName()))
+                        .body())
+                .toString();
     }
 
     @Test
