@@ -203,6 +203,20 @@ final class FixedPrograms {
                         .toList());
     }
 
+    /** The first canary leaks a telemetry stream, which joins the lane again after the kill. */
+    static Batch withAStoppedNodeCanary() {
+        List<Step> canary = List.of(
+                Step.Lane.START_CANARY, new SendToOneQueue(FAILS_ONCE), Step.Lane.STOP_CANARY, new Send(4), SETTLE);
+        List<Step> steps =
+                new ArrayList<>(List.of(Step.Lane.START_CANARY, new Send(2), RESTART_BROKER, SETTLE, Fault.DRAIN));
+        steps.addAll(canary);
+        steps.add(KILL_BROKER);
+        steps.addAll(canary);
+        return new Batch(
+                Topology.TWO_GROUPS,
+                List.of(Program.of(Library.GRPC_NODE, Way.GRPC_FIFO, LAST, steps.toArray(Step[]::new))));
+    }
+
     /** Each notice of a reset would suspend the new member for 30 s. */
     static Batch withAStartAfterResets() {
         Step reset = new Step.Reset(Step.Tool.MQADMIN, Step.Target.LATEST);

@@ -32,6 +32,13 @@ class FixedProgramsTest {
         noPromiseIsBroken(FixedPrograms.withAStartAfterResets());
     }
 
+    /** {@code SdkBugsTest} replays this client's calls in every run. */
+    @Test
+    @Tag(Tags.SOAK)
+    void stoppedNodeCanaryHandsItsMessagesBack() {
+        noPromiseIsBroken(FixedPrograms.withAStoppedNodeCanary());
+    }
+
     @ParameterizedTest(name = "{index}")
     @MethodSource("batches")
     void noPromiseIsBroken(Batch batch) {
