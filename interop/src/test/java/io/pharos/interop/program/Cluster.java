@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
+import org.awaitility.core.TerminalFailureException;
 
 /** The servers of a batch, Pharos's or Apache RocketMQ's, and their faults. */
 final class Cluster implements AutoCloseable {
@@ -108,12 +110,21 @@ final class Cluster implements AutoCloseable {
 
     synchronized String grpcEndpoint() throws IOException {
         if (servers.isApache()) {
-            proxy = proxy == null ? new PopPeers(lab).proxy(nameServer()) : proxy;
+            proxy = proxy == null ? startProxy() : proxy;
             return proxy;
         }
         return topology.hasBalancer()
                 ? balancer.address()
                 : "127.0.0.1:" + nodes.get(0).grpcPort();
+    }
+
+    /** Apache RocketMQ's proxy exits if a cold broker misses the fixed timeout of its first request. */
+    private String startProxy() {
+        return await("the proxy")
+                .pollInSameThread()
+                .atMost(RECOVERY)
+                .ignoreException(TerminalFailureException.class)
+                .until(() -> new PopPeers(lab).proxy(nameServer()), Objects::nonNull);
     }
 
     /** The names of the broker groups. Faults hit the last one. */
