@@ -62,6 +62,8 @@ public final class RemotingApplicationAgent {
         /** Shortens the client's intervals by its own settings. */
         void configure(ClientConfig client) {
             client.setNamesrvAddr(nameServer);
+            // The client id names the file of a broadcast's offsets, and other tests change this machine's addresses.
+            client.setClientIP("127.0.0.1");
             client.setInstanceName(instance);
             client.setPollNameServerInterval(INTERVAL_MILLIS);
             client.setHeartbeatBrokerInterval(INTERVAL_MILLIS);
