@@ -92,6 +92,10 @@ final class Acknowledging {
 
     CompletableFuture<ChangeInvisibleDurationResponse> change(ChangeInvisibleDurationRequest request, Caller caller) {
         long millis = invisibleMillis(request.getInvisibleDuration(), 0);
+        ClientSession session = sessions.find(caller);
+        if (session != null && session.isPushConsumer() && !request.getSuspend()) {
+            sessions.requireHeartbeat(caller);
+        }
         Handles.Receipt receipt = take(
                 Resources.group(request.getGroup()),
                 Resources.topic(request.getTopic()),
@@ -113,8 +117,8 @@ final class Acknowledging {
     CompletableFuture<ForwardMessageToDeadLetterQueueResponse> deadLetter(
             ForwardMessageToDeadLetterQueueRequest request, Caller caller) {
         String group = Resources.group(request.getGroup());
+        sessions.requireHeartbeat(caller);
         Handles.Receipt receipt = take(group, Resources.topic(request.getTopic()), request.getReceiptHandle(), caller);
-        sessions.requireRunning(caller);
         SendBack dead = new SendBack(receipt.physicalOffset(), group, -1, null, null, false, null);
         return call(caller, receipt, new ChangeInvisibleTime(receipt.ack(), Renewals.LEASE_MILLIS, false))
                 .thenCompose(held -> call(caller, receipt, dead))

@@ -91,6 +91,10 @@ final class ClientSession implements VerifiedConnection {
     /** The newest comes first. */
     private volatile List<Outlet> streams = List.of();
 
+    /** The last heartbeat call, or else the start of the session. */
+    private volatile long heartbeatNanos;
+
+    private volatile boolean hasSentHeartbeat;
     private volatile long heardNanos;
     private volatile long graceNanos = WITHOUT_STREAM_NANOS;
     private volatile boolean open = true;
@@ -112,6 +116,7 @@ final class ClientSession implements VerifiedConnection {
         topics = new ConsumedTopics(core.clock());
         pace = new ReceivePace(core.clock());
         heardNanos = core.clock().monotonicNanos();
+        heartbeatNanos = heardNanos;
         renewals = new Renewals(allRenewals, core.clock(), this::extend);
     }
 
@@ -302,12 +307,20 @@ final class ClientSession implements VerifiedConnection {
         return streams.isEmpty() && nowNanos - heardNanos > graceNanos;
     }
 
-    /** Whether only the leaked stream of a stopped consumer seems to be left. */
+    void sentHeartbeat() {
+        heartbeatNanos = core.clock().monotonicNanos();
+        hasSentHeartbeat = true;
+    }
+
+    boolean hasSentHeartbeat() {
+        return hasSentHeartbeat;
+    }
+
+    /** Whether a consumer seems to have stopped, and leaked its stream. A push consumer may leak its receives too. */
     boolean isAbandoned(long nowNanos) {
         return sdk.has(Sdk.Bug.RECONNECTS_AFTER_SHUTDOWN)
-                && nowNanos - heardNanos > SILENCE_NANOS
-                && isMember()
-                && renewals.size() == 0;
+                && nowNanos - (pushConsumer ? heartbeatNanos : heardNanos) > SILENCE_NANOS
+                && isMember();
     }
 
     /** Leaves the group until the next heartbeat. The stream stays open, because the client would join again with a new one. */

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC clients of a broker, by client id. Thread-safe. */
@@ -107,7 +108,7 @@ final class ClientSessions {
 
     /** A consumer may hold no more messages than remain for all others. */
     Renewals renewalsOf(Caller caller) {
-        requireRunning(caller);
+        requireRunning(caller, ClientSession::isMember);
         ClientSession session = of(caller);
         session.identify(ClientType.PUSH_CONSUMER);
         Renewals own = session.renewals();
@@ -120,11 +121,18 @@ final class ClientSessions {
         return own;
     }
 
-    /** Refuses a push consumer that has shut down. One that runs repeats its call, and passes after its settings or a heartbeat. */
-    void requireRunning(Caller caller) {
+    /** A push consumer that has shut down fails every message, and may still send its settings, but never a heartbeat. */
+    void requireHeartbeat(Caller caller) {
+        requireRunning(caller, ClientSession::hasSentHeartbeat);
+    }
+
+    /** Refuses a push consumer that has shut down. One that runs repeats its call, and passes after its next heartbeat. */
+    private void requireRunning(Caller caller, Predicate<ClientSession> proof) {
         if (caller.sdk().has(Sdk.Bug.RECEIVES_AFTER_SHUTDOWN)) {
             ClientSession session = find(caller);
-            if (session == null || !session.isMember()) {
+            if (session == null
+                    || !proof.test(session)
+                    || session.isAbandoned(core.clock().monotonicNanos())) {
                 throw new ApiException(
                         Code.PRECONDITION_FAILED,
                         "this consumer has stopped, or has sent no heartbeat to this broker yet; send one, and try again");
@@ -172,6 +180,7 @@ final class ClientSessions {
         CompletableFuture<?> registered = CompletableFuture.completedFuture(null);
         if (session != null) {
             session.heard(caller);
+            session.sentHeartbeat();
             registered = session.heartbeat();
         }
         return registered.thenApply(
@@ -204,7 +213,10 @@ final class ClientSessions {
                                 ? moved.contains(session.clientId(), topics)
                                 : CompletableFuture.completedFuture(false));
                 end(id, session);
-            } else if (session.isAbandoned(now)) {
+            } else if (session.isAbandoned(now)
+                    && (!session.hasSentHeartbeat() || session.renewals().size() == 0)) {
+                // One that has run and holds messages may only be blocked in its listener.
+                session.renewals().releaseAll();
                 session.unregister();
             } else {
                 session.renewals().renewDue();

@@ -288,6 +288,30 @@ class SdkBugsTest {
         assertThat(leaked.ended).isNotDone();
     }
 
+    @Test
+    void settingsOnALeakedStreamLetNodeFailNoMessage() throws Exception {
+        Channel node = connect("node", "HTTP");
+        sendOrdered(node, 2);
+        join(node, Language.NODE_JS);
+        Received taken = receive(node, push(LONG));
+        ChangeInvisibleDurationRequest.Builder retry = ChangeInvisibleDurationRequest.newBuilder()
+                .setGroup(GROUP)
+                .setTopic(GrpcRig.TOPIC)
+                .setReceiptHandle(handles(taken)[0]);
+        retry.getInvisibleDurationBuilder().setSeconds(1);
+
+        assertStatus(giveUp(node, taken), Code.PRECONDITION_FAILED, "no heartbeat");
+        assertStatus(
+                stub(node).changeInvisibleDuration(retry.build()).getStatus(),
+                Code.PRECONDITION_FAILED,
+                "no heartbeat");
+        clock.skip(31_000);
+
+        assertStatus(receive(node, push(0)).status(), Code.PRECONDITION_FAILED, "has stopped");
+        assertThat(consume(connect("next", "JAVA"), 2)).containsExactly("m0", "m1");
+        assertThat(deadLetters()).isEqualTo("0");
+    }
+
     private static Exchange<TelemetryCommand, TelemetryCommand> join(Channel client, Language language)
             throws InterruptedException {
         TelemetryCommand.Builder settings = GrpcRig.settings(ClientType.PUSH_CONSUMER).toBuilder();
