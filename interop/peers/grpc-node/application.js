@@ -90,6 +90,11 @@ const commands = {
 
 // The client leaves some failed calls unhandled, and one consumer's failure must not end the others.
 process.on("unhandledRejection", console.error);
+// A shutdown removes the error listener of a telemetry stream that may still be connecting.
+process.on("uncaughtException", (failure) => {
+  if (!failure.stack.includes("createTelemetryStream")) throw failure;
+  console.error(failure);
+});
 
 console.log("@agent ok");
 for await (const line of createInterface({ input: process.stdin })) {
