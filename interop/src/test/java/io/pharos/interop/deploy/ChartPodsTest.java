@@ -1,5 +1,6 @@
 package io.pharos.interop.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,8 +12,11 @@ import io.pharos.interop.peer.Subnet;
 import io.pharos.suite.internal.Prerequisites;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +131,7 @@ class ChartPodsTest {
         assertThat(before.exec(PHAROS, "storage", "status", "--timeout=30s").succeed())
                 .contains("file:///var/lib/pharos/tier/broker-a");
         assertConsoleServes(first, before);
-        rotateServerSecret(before);
+        rotateSecrets(before);
 
         List<Node> next = render("--set=replicas=1,image.tag=2");
         kubelet.runJob(next, "pharos-scale-in").succeed();
@@ -138,27 +142,89 @@ class ChartPodsTest {
         assertThat(after.exec(PHAROS, "consume", "orders", "--count=1", "--idle=1m", "--timeout=30s")
                         .succeed())
                 .contains("hello");
+        produceAs(after, "shop", SHOP_SECRET).succeed();
     }
 
-    /** Changes the mounted Secret, as the kubelet does. */
-    private static void rotateServerSecret(Pod broker) throws IOException {
+    /** The three steps of the manual, for the servers' secret and the user key together. */
+    private void rotateSecrets(Pod broker) throws Exception {
+        String oldSecret = Files.readString(kubelet.secret("auth").resolve("server-secret"))
+                .strip();
+        String oldKey = Files.readString(kubelet.secret("auth").resolve("users-key"));
         String secret = "the-new-secret-of-the-servers";
-        Files.writeString(broker.directory.resolve("auth/server-secret.other"), secret);
-        broker.exec(
-                        "bash",
-                        "-c",
-                        "umask 077; echo \"$0\" >/tmp/new.json",
-                        "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"" + secret + "\"}]}")
-                .succeed();
+        String key = Programs.run("openssl", "rand", "-base64", "32").succeed();
+
+        rotationStep(broker, List.of(oldSecret, secret), List.of(oldKey, key));
         await().atMost(Kubelet.TIMEOUT)
-                .untilAsserted(() -> broker.exec(
-                                LAUNCHER,
-                                "user",
-                                "list",
-                                "--credentials=/tmp/new.json",
-                                "--tls-insecure",
-                                "--timeout=30s")
-                        .succeed());
+                .untilAsserted(() -> produceAs(broker, "servers", secret).succeed());
+        rotationStep(broker, List.of(secret, oldSecret), List.of(key, oldKey));
+        produceAs(broker, "servers", oldSecret).succeed();
+        URI metrics = URI.create("http://" + broker.address + ":" + broker.port("metrics") + "/metrics");
+        await().untilAsserted(() -> {
+            try (InputStream page = metrics.toURL().openStream()) {
+                assertThat(page).asString(UTF_8).containsPattern("(?m)^pharos_users_with_other_key\\S* 0");
+            }
+        });
+        rotationStep(broker, List.of(secret), List.of(key));
+
+        await().atMost(Kubelet.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(produceAs(broker, "servers", oldSecret).fail())
+                                .contains("signature"));
+    }
+
+    /** Changes the Secret and its mounts, as the kubelet does. Each list has the value in use, and then the other one. */
+    private void rotationStep(Pod broker, List<String> secrets, List<String> keys) throws Exception {
+        long reloads = keyReloads(broker);
+        List<Pod> servers = List.of(kubelet.pod("pharos-nameserver-0"), broker);
+        List<Path> copies = new ArrayList<>(List.of(kubelet.secret("auth")));
+        servers.forEach(pod -> copies.add(pod.directory.resolve("auth")));
+        for (Path copy : copies) {
+            writeWithOther(copy.resolve("server-secret"), secrets);
+            writeWithOther(copy.resolve("users-key"), keys);
+        }
+        String expected = "\"secretKey\": \"" + String.join("\", \"otherSecretKey\": \"", secrets) + "\"}";
+        for (Pod pod : servers) {
+            Kubelet.until(
+                    "the secrets of " + pod.name,
+                    () -> pod.log("run/credentials.json").contains(expected));
+        }
+        // A running broker keeps a key that was removed, so only its restart shows that it needs it no more.
+        Kubelet.until("the user keys", () -> keys.size() == 1 || keyReloads(broker) > reloads);
+    }
+
+    private static long keyReloads(Pod broker) throws IOException {
+        return broker.log("output.log")
+                .lines()
+                .filter(line -> line.contains("user keys reloaded"))
+                .count();
+    }
+
+    private static void writeWithOther(Path file, List<String> values) throws IOException {
+        Path other = Path.of(file + ".other");
+        if (values.size() > 1) {
+            if (!Files.exists(other)) {
+                Files.copy(file, other, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+            Files.writeString(other, values.get(1));
+        } else {
+            Files.delete(other);
+        }
+        Files.writeString(file, values.get(0));
+    }
+
+    private static Programs.Result produceAs(Pod pod, String user, String secret) {
+        String credentials =
+                "{\"credentials\": [{\"accessKey\": \"" + user + "\", \"secretKey\": \"" + secret + "\"}]}";
+        pod.exec("bash", "-c", "umask 077; echo \"$0\" >/tmp/user.json", credentials)
+                .succeed();
+        return pod.exec(
+                LAUNCHER,
+                "produce",
+                "outside",
+                "signed",
+                "--credentials=/tmp/user.json",
+                "--tls-insecure",
+                "--timeout=30s");
     }
 
     /** Argo CD runs the pre-upgrade hook before each sync. The first sync may install servers that cannot start. */
