@@ -92,7 +92,7 @@ const commands = {
 process.on("unhandledRejection", console.error);
 // A shutdown removes the error listener of a telemetry stream that may still be connecting.
 process.on("uncaughtException", (failure) => {
-  if (!failure.stack.includes("createTelemetryStream")) throw failure;
+  if (!failure.stack?.includes("createTelemetryStream")) throw failure;
   console.error(failure);
 });
 
