@@ -24,12 +24,12 @@ final class ProgressTracker {
     /** A burst also raises the lag for a while. */
     private static final int GROWTH_FACTOR = 2;
 
-    private final long timeoutNanos;
     private final Map<Integer, Standstill> standstills = new HashMap<>();
 
     /** The scans of the last timeout, and the one before. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
+    private long timeoutNanos;
     private long progressNanos;
     private Sample growthStart;
 
@@ -64,8 +64,7 @@ final class ProgressTracker {
         }
     }
 
-    ProgressTracker(Duration timeout, long nowNanos, List<Queue> queues) {
-        timeoutNanos = timeout.toNanos();
+    ProgressTracker(long nowNanos, List<Queue> queues) {
         progressNanos = nowNanos;
         growthStart = sample(nowNanos, queues);
         samples.add(growthStart);
@@ -78,8 +77,9 @@ final class ProgressTracker {
                 queues.stream().mapToLong(Queue::unconsumed).sum());
     }
 
-    /** Takes the queues that the group is owed now. */
-    List<Symptom> scan(long nowNanos, Mode mode, List<Queue> queues) {
+    /** Takes the queues that the group is owed now. The timeout depends on the mode, which a new master learns late. */
+    List<Symptom> scan(long nowNanos, Mode mode, Duration timeout, List<Queue> queues) {
+        timeoutNanos = timeout.toNanos();
         Sample now = sample(nowNanos, queues);
         Sample last = samples.getLast();
         progressNanos = now.finished() == last.finished() ? progressNanos : nowNanos;

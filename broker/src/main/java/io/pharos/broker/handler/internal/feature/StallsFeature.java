@@ -156,13 +156,12 @@ public final class StallsFeature implements Feature {
             PopMode mode = pops ? PopMode.of(config) : PopMode.DEFAULT;
             // A client that has stopped is part of a broadcast's lag until its instance ends.
             Duration limit = mode.broadcast() ? timeout.plus(PopMode.SILENCE) : timeout;
-            ProgressTracker tracker =
-                    requireNonNullElseGet(trackers.get(key), () -> new ProgressTracker(limit, now, owed));
+            ProgressTracker tracker = requireNonNullElseGet(trackers.get(key), () -> new ProgressTracker(now, owed));
             lagging.put(key, tracker);
             boolean isOrdered = pops
                     ? PopMode.ordersQueues(config)
                     : repairs.clients().locks().isAnyHeld(name);
-            tracker.scan(now, new Mode(pops, isOrdered, mode.maxInflight() == 1), owed).stream()
+            tracker.scan(now, new Mode(pops, isOrdered, mode.maxInflight() == 1), limit, owed).stream()
                     .limit(MAX_STALLS_PER_GROUP)
                     .forEach(symptom -> describe(
                                     new GroupQueue(name, topic, symptom.queue().queueId()), symptom)

@@ -23,12 +23,27 @@ class ProgressTrackerTest {
 
     /** Scans every 15 s with a timeout of a minute. The function gives the queues at a second. */
     private static List<Cause> after(int seconds, Mode mode, IntFunction<List<Queue>> queues) {
-        ProgressTracker tracker = new ProgressTracker(Duration.ofMinutes(1), 0, queues.apply(0));
+        ProgressTracker tracker = new ProgressTracker(0, queues.apply(0));
         List<Symptom> found = List.of();
         for (int second = 0; second <= seconds; second += 15) {
-            found = tracker.scan(Duration.ofSeconds(second).toNanos(), mode, queues.apply(second));
+            found = tracker.scan(
+                    Duration.ofSeconds(second).toNanos(), mode, Duration.ofMinutes(1), queues.apply(second));
         }
         return found.stream().map(Symptom::cause).toList();
+    }
+
+    @Test
+    void broadcastThatIsRecognizedLateGetsItsLongerTimeout() {
+        List<Queue> queues = List.of(queue(0, 5, 9, 0));
+        Duration shorter = Duration.ofMinutes(1);
+        Duration longer = Duration.ofMinutes(3);
+        ProgressTracker tracker = new ProgressTracker(0, queues);
+
+        assertThat(tracker.scan(0, CONCURRENT, shorter, queues)).isEmpty();
+        assertThat(tracker.scan(shorter.toNanos(), POP, longer, queues)).isEmpty();
+        assertThat(tracker.scan(longer.toNanos(), POP, longer, queues))
+                .map(Symptom::cause)
+                .containsExactly(Cause.NOT_RECEIVED);
     }
 
     @Test
