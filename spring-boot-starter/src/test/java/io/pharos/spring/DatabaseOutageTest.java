@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.junit.PharosExtension;
+import io.pharos.suite.internal.Tags;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
@@ -14,12 +15,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.transaction.CannotCreateTransactionException;
 
+@Tag(Tags.INTEGRATION)
 class DatabaseOutageTest extends StarterFixture {
     /** A message names the failure of its first 20 calls. The next call has a deadlock, and the one after it succeeds. */
     static class Orders {

@@ -9,6 +9,7 @@ import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.client.producer.TransactionChecker.Outcome;
 import io.pharos.junit.PharosExtension;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -25,6 +27,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A committed transaction whose producer is gone gets no decision during the broker's {@code transactionCheckMax} checks. */
+@Tag(Tags.INTEGRATION)
 class ExhaustedChecksTest extends StarterFixture {
     @RegisterExtension
     static final PharosExtension SERVERS = new PharosExtension().withSetting("transactionCheckMax", "1");

@@ -12,11 +12,14 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.SystemProperties;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.message.TopicType;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Batches;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link GrpcApiTest} on batch topics. */
+@Tag(Tags.INTEGRATION)
 class BatchGrpcApiTest extends GrpcApiTest {
     @Override
     void start(String... settings) throws Exception {
