@@ -148,7 +148,7 @@ final class Model {
                 || (way.pops() && later(message).isEmpty());
     }
 
-    private List<Message> later(Message message) {
+    List<Message> later(Message message) {
         return stored().stream()
                 .filter(other -> other.queue().equals(message.queue()) && other.number() > message.number())
                 .toList();

@@ -139,6 +139,14 @@ final class Observer {
     void awaitCommitsBefore(Optional<Message> blocker) {
         if (blocker.isPresent()) {
             pause();
+            if (way == Way.ORDERLY) {
+                // A new client sends its first periodic commit only after 10 s, whatever its interval.
+                long unfinished = history.model().later(blocker.get()).size() + 1L;
+                within(
+                        COMMIT_TIMEOUT,
+                        LAG_POLL,
+                        () -> lags().getOrDefault(blocker.get().queue(), 0L) <= unfinished);
+            }
         } else {
             within(TIMEOUT, LAG_POLL, () -> lags().values().stream().allMatch(lag -> lag == 0));
         }
