@@ -1,5 +1,7 @@
 package io.pharos.broker.tier.internal;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import io.pharos.store.internal.tier.CatalogChange;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +26,7 @@ final class TierMaster {
     private final Job uploading;
     private final Job cleaning;
     private boolean isReady;
+    private @Nullable Site recorded;
 
     private interface Work {
         /** Returns whether more is due. */
@@ -112,8 +115,16 @@ final class TierMaster {
 
     /** Checks the prefix at once, and abandons the upload that the previous master left. */
     private void begin() throws IOException {
+        Site site = context.settings().site().get();
         if (!isReady) {
+            site.check(context.objects(), log.catalog().identity());
+        }
+        if (!site.equals(recorded)) {
             Owner.require(context.objects(), log, context.settings());
+            site.record(context.objects(), Objects.requireNonNull(log.catalog().identity()));
+            recorded = site;
+        }
+        if (!isReady) {
             if (!log.catalog().intended().isEmpty()) {
                 log.commit(new CatalogChange.Intent(List.of(), context.clock().wallMillis()));
             }

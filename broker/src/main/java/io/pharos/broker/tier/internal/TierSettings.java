@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  * @param readWait how long a read waits for a download before it fails
  * @param inForce the current values of the settings that a backup records
  * @param formerName {@code CLUSTER/NAME} before a rename that the name servers have accepted; otherwise empty
+ * @param site changes with the name servers
  */
 public record TierSettings(
         String cluster,
@@ -24,7 +25,7 @@ public record TierSettings(
         long cacheBytes,
         Duration readWait,
         Supplier<BackupSettings> inForce,
-        Supplier<String> formerName) {
+        Supplier<String> formerName, Supplier<Site> site) {
     private static final long MAX_WINDOW_BYTES = 512L * 1024 * 1024;
 
     /** The size at which a window is uploaded before its time. A small local log needs small windows. */

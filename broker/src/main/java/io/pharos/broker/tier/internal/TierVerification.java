@@ -91,7 +91,7 @@ public record TierVerification(
         Set<String> keys = liveKeysOf(catalog);
         keys.addAll(intended);
         keys.addAll(catalog.tombstones().keySet());
-        keys.addAll(List.of(Owner.KEY, BucketClock.KEY));
+        keys.addAll(List.of(Owner.KEY, Site.KEY, BucketClock.KEY));
         return keys;
     }
 }

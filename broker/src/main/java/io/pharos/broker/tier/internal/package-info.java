@@ -32,7 +32,8 @@
  *       therefore cannot delete objects that they do not know.
  *   <li>An abandoned upload is deleted twice: at once, and again after a day, because the old master's PUT may still
  *       have been on its way.
- *   <li>The owner is checked before each upload and each round of deletions.
+ *   <li>The owner is checked before each upload and each round of deletions. A new master also checks its
+ *       {@link io.pharos.broker.tier.internal.Site}, because a copy of a data directory passes for the owner.
  *   <li>A pack expires by its topics' current retentions, so raising or lowering one also affects what is uploaded.
  *   <li>A pack stays while a message in it waits for its delay, its transaction or its retry by pop. Half messages have
  *       the longest retention of any topic, as they do without tiered storage.

@@ -1,5 +1,6 @@
 package io.pharos.broker.tier.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -151,8 +152,8 @@ class TierFaultTest {
                 .allMatch(List::isEmpty);
         assertThat(master.catalog().tombstones()).isEmpty();
         assertThat(real.list(""))
-                .as("the packs, two backups and the owner")
-                .hasSize(master.catalog().packs().size() + 3);
+                .as("the packs, two backups, the owner and its site")
+                .hasSize(master.catalog().packs().size() + 4);
         assertThat(master.catalog().packs())
                 .isEqualTo(slave.catalog().packs())
                 .allMatch(pack -> pack.name().retentionHours() > 5);
@@ -463,6 +464,51 @@ class TierFaultTest {
         master.work();
         assertThat(master.tier.status().problem()).contains("belongs to another store");
         assertThat(real.list("")).isEqualTo(before);
+    }
+
+    @Test
+    void copyAtAnotherSiteWritesAndDeletesNothing() throws IOException {
+        send(3);
+        master.work();
+        List<ObjectInfo> before = real.list("");
+        clock.advance(Duration.ofDays(400));
+
+        startAt("10.9.0.1:/store", "10.9.0.1:9876");
+        assertThat(master.tier.status().problem()).contains("a copy of this store at 10.0.0.1:/store");
+        assertThat(real.list("")).isEqualTo(before);
+
+        real.delete(Site.KEY);
+        master.work();
+        assertThat(master.tier.status().problem()).isEmpty();
+        assertThat(real.list("")).isNotEqualTo(before);
+    }
+
+    @Test
+    void groupKeepsItsPrefixWhileItsMachinesAreReplaced() throws IOException {
+        master.work();
+        List<Runnable> steps = List.of(
+                () -> startAt("10.0.0.2:/store", "10.0.0.2:9876", "10.0.0.3:9876"),
+                () -> startAt("10.0.0.2:/store", "10.0.0.7:9876"),
+                () -> master.site = new Site("10.0.0.2:/store", List.of("localhost:9876")),
+                () -> startAt("10.0.0.4:/store", "127.0.0.1:9876"),
+                () -> startAt("10.0.0.5:/store"),
+                () -> startAt("10.0.0.6:/store", "10.0.0.8:9876"));
+        for (Runnable step : steps) {
+            step.run();
+            master.work();
+            assertThat(master.tier.status().problem()).isEmpty();
+            assertThat(new String(real.get(Site.KEY), UTF_8)).contains(master.site.directory());
+        }
+    }
+
+    private void startAt(String directory, String... nameServers) {
+        master.site = new Site(directory, List.of(nameServers));
+        try {
+            master.restart();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        master.work();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.pharos.broker.tier.internal;
 
+import java.util.List;
 import io.pharos.base.Clock;
 import io.pharos.broker.MasterLog;
 import io.pharos.broker.memory.internal.MemoryAccount;
@@ -27,6 +28,7 @@ final class TierNode implements AutoCloseable {
     final MasterLog log;
     final Map<String, Duration> retentions = new HashMap<>();
     Tier tier;
+    Site site = new Site("10.0.0.1:/store", List.of("10.0.0.1:9876", "10.0.0.2:9876"));
 
     private final ObjectStore objects;
     private final Clock clock;
@@ -46,7 +48,7 @@ final class TierNode implements AutoCloseable {
                 1 << 20,
                 readWait,
                 () -> BackupSettings.NONE,
-                () -> formerName);
+                () -> formerName, () -> site);
         log = new MasterLog(directory, clock).withSegmentBytes(SEGMENT_BYTES);
         restart();
     }

@@ -1,5 +1,7 @@
 package io.pharos.broker.tier.internal.feature;
 
+import java.nio.file.Path;
+import io.pharos.broker.tier.internal.Site;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
@@ -68,7 +70,7 @@ public final class TierFeature implements Feature {
                 cache.capacityBytes(),
                 ObjectStores.isS3(url) ? BUCKET_WAIT : DIRECTORY_WAIT,
                 () -> BackupSettings.of(context.config().get()),
-                () -> formerName);
+                () -> formerName, () -> siteOf(context.config().get(), storage));
         ObjectStore objects = configured ? ObjectStores.open(url, S3Keys.settings(config)) : null;
         tier = new Tier(
                 settings,
@@ -80,6 +82,11 @@ public final class TierFeature implements Feature {
                 threads.reads(),
                 context.clock());
         cache.countBy(tier::cachedBytes);
+    }
+
+    private static Site siteOf(BrokerConfig config, StorageFeature storage) {
+        Path root = storage.store().settings().root().toAbsolutePath().normalize();
+        return new Site(config.get(BrokerKeys.BROKER_IP1) + ":" + root, config.list(BrokerKeys.NAMESRV_ADDR));
     }
 
     /** Lets this group take over the prefix that it owned as {@code CLUSTER/NAME}. */
