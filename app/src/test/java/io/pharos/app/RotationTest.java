@@ -158,7 +158,7 @@ class RotationTest {
     }
 
     private void rotateUserKey(Producer producer) throws Exception {
-        List<String> commands = steps("The user key", "sh", 3);
+        List<String> commands = steps("The encryption key", "sh", 3);
         shell(commands.get(0));
         send(producer);
         shell(commands.get(1));

@@ -31,7 +31,10 @@ public record Site(String directory, List<String> nameServers) {
     /** Throws if the store has last been the master at an unrelated site. */
     void check(ObjectStore objects, Catalog.@Nullable Identity store) throws IOException {
         List<String> last = read(objects);
-        if (store == null || nameServers.isEmpty() || last.size() < 3 || !last.get(0).equals(store.id())) {
+        if (store == null
+                || nameServers.isEmpty()
+                || last.size() < 3
+                || !last.get(0).equals(store.id())) {
             return;
         }
         if (Collections.disjoint(last, names())) {

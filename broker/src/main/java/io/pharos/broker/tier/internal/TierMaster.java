@@ -1,13 +1,13 @@
 package io.pharos.broker.tier.internal;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.pharos.store.internal.tier.CatalogChange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

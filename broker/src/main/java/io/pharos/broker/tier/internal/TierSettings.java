@@ -25,7 +25,8 @@ public record TierSettings(
         long cacheBytes,
         Duration readWait,
         Supplier<BackupSettings> inForce,
-        Supplier<String> formerName, Supplier<Site> site) {
+        Supplier<String> formerName,
+        Supplier<Site> site) {
     private static final long MAX_WINDOW_BYTES = 512L * 1024 * 1024;
 
     /** The size at which a window is uploaded before its time. A small local log needs small windows. */

@@ -1,6 +1,5 @@
 package io.pharos.broker.tier.internal;
 
-import java.util.List;
 import io.pharos.base.Clock;
 import io.pharos.broker.MasterLog;
 import io.pharos.broker.memory.internal.MemoryAccount;
@@ -17,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A replica with a real store and state log, whose tier works only when a test steps it. */
@@ -48,7 +48,8 @@ final class TierNode implements AutoCloseable {
                 1 << 20,
                 readWait,
                 () -> BackupSettings.NONE,
-                () -> formerName, () -> site);
+                () -> formerName,
+                () -> site);
         log = new MasterLog(directory, clock).withSegmentBytes(SEGMENT_BYTES);
         restart();
     }

@@ -1,7 +1,5 @@
 package io.pharos.broker.tier.internal.feature;
 
-import java.nio.file.Path;
-import io.pharos.broker.tier.internal.Site;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
@@ -17,6 +15,7 @@ import io.pharos.broker.retention.internal.ClockCheck;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.BackupSettings;
+import io.pharos.broker.tier.internal.Site;
 import io.pharos.broker.tier.internal.Tier;
 import io.pharos.broker.tier.internal.TierSettings;
 import io.pharos.broker.tier.internal.TierStatus;
@@ -25,6 +24,7 @@ import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.object.ObjectStores;
 import io.pharos.store.internal.tier.TierPools;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +70,8 @@ public final class TierFeature implements Feature {
                 cache.capacityBytes(),
                 ObjectStores.isS3(url) ? BUCKET_WAIT : DIRECTORY_WAIT,
                 () -> BackupSettings.of(context.config().get()),
-                () -> formerName, () -> siteOf(context.config().get(), storage));
+                () -> formerName,
+                () -> siteOf(context.config().get(), storage));
         ObjectStore objects = configured ? ObjectStores.open(url, S3Keys.settings(config)) : null;
         tier = new Tier(
                 settings,
