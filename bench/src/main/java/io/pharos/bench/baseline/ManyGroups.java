@@ -1,5 +1,6 @@
 package io.pharos.bench.baseline;
 
+import com.google.common.collect.Lists;
 import io.pharos.bench.client.CostMeter;
 import io.pharos.bench.process.Machine;
 import io.pharos.bench.subject.PharosSystem;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 /** Groups with one listener each, five for each topic, which keep up with 500 sends per second. */
 final class ManyGroups implements Closeable {
     private static final int GROUPS_PER_TOPIC = 5;
+    private static final int JOINING_AT_ONCE = 25;
     private static final Duration PERIOD = Duration.ofMillis(2);
 
     private final PharosSystem system;
@@ -36,14 +38,22 @@ final class ManyGroups implements Closeable {
                 .toList();
         system.createTopics(topics);
         producer = system.client().producer().start();
-        for (int i = 0; i < topics.size() * GROUPS_PER_TOPIC; i++) {
-            ConsumerBuilder builder = system.client()
-                    .consumer("group-" + i)
-                    .subscribe(topics.get(i % topics.size()))
-                    .threads(1);
-            consumers.add((pops ? builder.usePop(Duration.ofMinutes(1)) : builder)
-                    .listen(message -> received.incrementAndGet()));
+        for (List<Integer> numbers : Lists.partition(
+                IntStream.range(0, topics.size() * GROUPS_PER_TOPIC).boxed().toList(), JOINING_AT_ONCE)) {
+            numbers.stream()
+                    .map(number ->
+                            CompletableFuture.supplyAsync(() -> listen(number, pops), task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(joining -> consumers.add(joining.join()));
         }
+    }
+
+    private PushConsumer listen(int number, boolean pops) {
+        ConsumerBuilder builder = system.client()
+                .consumer("group-" + number)
+                .subscribe(topics.get(number % topics.size()))
+                .threads(1);
+        return (pops ? builder.usePop(Duration.ofMinutes(1)) : builder).listen(message -> received.incrementAndGet());
     }
 
     /** The figures count deliveries. Fails unless every group gets every message. */
@@ -51,10 +61,12 @@ final class ManyGroups implements Closeable {
         CostMeter meter = new CostMeter(system);
         long start = System.nanoTime();
         int messages = Math.toIntExact(time.dividedBy(PERIOD));
+        CompletableFuture<?>[] sends = new CompletableFuture<?>[messages];
         for (int i = 0; i < messages; i++) {
             Machine.pause(Duration.ofNanos(Math.max(0, start + i * PERIOD.toNanos() - System.nanoTime())));
-            var unused = producer.sendAsync(Message.of(topics.get((int) (sent++ % topics.size())), new byte[1024]));
+            sends[i] = producer.sendAsync(Message.of(topics.get((int) (sent++ % topics.size())), new byte[1024]));
         }
+        CompletableFuture.allOf(sends).join();
         while (received.get() < sent * GROUPS_PER_TOPIC) {
             Machine.requireInTime(start, "the groups have received " + received + " of " + sent * GROUPS_PER_TOPIC);
             Machine.pause(Duration.ofMillis(10));
