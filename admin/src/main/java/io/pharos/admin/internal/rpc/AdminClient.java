@@ -20,6 +20,7 @@ import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,8 @@ public final class AdminClient implements AutoCloseable {
     /** Of the threads that are inside {@link #intercepting}. */
     private final Map<Thread, CallInterceptor> interceptors = new ConcurrentHashMap<>();
 
+    private final Map<String, NameServerFault> faults = new ConcurrentHashMap<>();
+    private volatile boolean hasResponse;
     private volatile boolean isInOtherNetwork;
     private volatile Set<String> leftOut = Set.of();
     private volatile Consumer<String> warnings = text -> LOG.warn("{}", text);
@@ -164,6 +167,21 @@ public final class AdminClient implements AutoCloseable {
     /** Whether this host is in another network than the servers, in which a server has no address of its own. */
     public boolean lacksAlias(String address) {
         return isInOtherNetwork && !hasAlias(address) && !nameServers().contains(address);
+    }
+
+    /** The fault of each name server's address, in their order; empty if one has none, or if any server has responded. */
+    public List<NameServerFault> nameServerFaults() {
+        return hasResponse || !faults.keySet().containsAll(nameServers())
+                ? List.of()
+                : nameServers().stream()
+                        .map(address -> requireNonNull(faults.get(address)))
+                        .toList();
+    }
+
+    private void addFault(String address, NameServerFault fault) {
+        if (nameServers().contains(address)) {
+            faults.put(address, fault);
+        }
     }
 
     public boolean hasAlias(String address) {
@@ -321,10 +339,24 @@ public final class AdminClient implements AutoCloseable {
 
     private Command exchange(String address, Request request) {
         try {
-            return stalls == null ? send(address, request).get() : stalls.call(address, () -> send(address, request));
+            Command response =
+                    stalls == null ? send(address, request).get() : stalls.call(address, () -> send(address, request));
+            if (response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                hasResponse = true;
+            } else if (request instanceof GetBrokerClusterInfo || request instanceof GetRouteInfo) {
+                addFault(address, NameServerFault.OTHER_SERVER);
+            }
+            return response;
         } catch (InterruptedException interrupted) {
             throw AdminException.interrupted();
         } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof IOException broken) {
+                addFault(
+                        address,
+                        broken.getCause() instanceof ConnectException
+                                ? NameServerFault.NO_CONNECTION
+                                : NameServerFault.CLOSED);
+            }
             String cause = address + " (" + reason(requireNonNullElse(failure.getCause(), failure)) + "); ";
             throw new AdminException(
                     AdminException.Kind.UNREACHABLE,

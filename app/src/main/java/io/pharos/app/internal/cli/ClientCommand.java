@@ -7,12 +7,13 @@ import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.NameServerFault;
 import io.pharos.base.Clock;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -63,9 +64,6 @@ public abstract class ClientCommand implements Callable<Integer> {
     private @Nullable AdminClient admin;
     private @Nullable Roster members;
 
-    /** Empty until the command connects. */
-    private List<String> nameServers = List.of();
-
     @Override
     public final Integer call() throws InterruptedException {
         try {
@@ -90,9 +88,7 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** The validated connection options. */
     protected final AdminConfig connection() {
-        AdminConfig config = connection.resolve(environment().variables());
-        nameServers = config.nameServers();
-        return config;
+        return connection.resolve(environment().variables());
     }
 
     /** A client that is closed when the command ends. */
@@ -146,7 +142,17 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** Says what listens at the name servers' addresses, if a failure has come from something else. */
     protected final String explained(String failure) {
-        return nameServers.isEmpty() ? failure : PortProbe.explain(failure, nameServers);
+        // The admin client describes a refused connection well enough.
+        return admin == null || admin.nameServerFaults().stream().allMatch(NameServerFault.NO_CONNECTION::equals)
+                ? failure
+                : PortProbe.explain(admin).orElse(failure);
+    }
+
+    /** As {@link #fail}, for a client that has reached no server. It does not tell why, so the name servers are asked again. */
+    protected final int failUnavailable(String cause) {
+        var unused =
+                admin().gather(admin().nameServers(), address -> admin().call(address, new GetBrokerClusterInfo()));
+        return fail(PortProbe.explain(admin()).orElse(cause));
     }
 
     /** In {@code drain -n X status} the parent would consume the option, and the verb would use another cluster. */

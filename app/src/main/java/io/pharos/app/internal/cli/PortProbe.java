@@ -2,13 +2,15 @@ package io.pharos.app.internal.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.NameServerFault;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,30 +27,23 @@ final class PortProbe {
 
     private PortProbe() {}
 
-    /** Replaces the text of a failure if that is about the name servers, and none of their addresses has one. */
-    static String explain(String failure, List<String> nameServers) {
-        if (!nameServers.stream().allMatch(failure::contains)) {
-            return failure;
-        }
-        if (nameServers.size() == 1
-                && Pattern.compile("request type 10[56] not supported")
-                        .matcher(failure)
-                        .find()) {
-            return nameServers.get(0) + " is a broker or a controller, not a name server" + REMEDY;
-        }
-        // The admin client describes a refused connection well enough.
-        if (!failure.contains(" closed: ") && !failure.contains("returned a route")) {
-            return failure;
-        }
+    /** What is at each address of a client's name servers; empty if one of them may be a name server. */
+    static Optional<String> explain(AdminClient client) {
+        List<NameServerFault> faults = client.nameServerFaults();
         List<String> findings = new ArrayList<>();
-        for (String address : nameServers) {
-            String finding = identify(address);
+        for (NameServerFault fault : faults) {
+            String address = client.nameServers().get(findings.size());
+            String finding = switch (fault) {
+                case OTHER_SERVER -> address + " is a broker or a controller, not a name server";
+                case NO_CONNECTION -> "no name server listens at " + address + " ('pharos standalone' starts one)";
+                case CLOSED -> identify(address);
+            };
             if (finding == null) {
-                return failure;
+                return Optional.empty();
             }
             findings.add(finding);
         }
-        return String.join("; ", findings) + REMEDY;
+        return faults.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", findings) + REMEDY);
     }
 
     /** Null if it may be a name server. */
@@ -65,8 +60,6 @@ final class PortProbe {
                 return address + " serves HTTP, as the console and the metrics do, and is not a name server";
             }
             return HTTP2_SETTINGS.matcher(start).matches() ? address + " serves gRPC, and is not a name server" : null;
-        } catch (ConnectException refused) {
-            return "no name server listens at " + address + " ('pharos standalone' starts one)";
         } catch (IOException unknown) {
             return null;
         }

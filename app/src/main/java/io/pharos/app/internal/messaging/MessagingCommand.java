@@ -9,6 +9,7 @@ import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.error.TopicNotFoundException;
+import io.pharos.client.error.UnavailableException;
 import io.pharos.client.producer.ProducerBuilder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,8 @@ abstract class MessagingCommand extends ClientCommand {
                 // Fails with a suggestion of the nearest name.
                 new TopicAdmin(admin()).requireExists(topic());
             }
-            return fail(String.valueOf(failure.getMessage()));
+            String cause = String.valueOf(failure.getMessage());
+            return failure instanceof UnavailableException ? failUnavailable(cause) : fail(cause);
         }
     }
 
