@@ -78,10 +78,8 @@ public final class Topics {
     public void setAttributes(String topic, Map<String, String> attributes) {
         session.change(() -> {
             TopicChange change = new TopicChange(null, null, null, null, attributes);
-            List<RetentionPreview> losses = topics.retentionLosses(session.scope(), topic, change);
-            if (!losses.isEmpty()) {
-                // A group that is down may lose nothing, so the caller learns of the outage instead.
-                topics.locate(session.scope(), topic).requireComplete();
+            // The running groups allow only a longer retention, which a group that is down then gets from the catalog.
+            if (topics.retentionLosses(session.scope(), topic, change).stream().anyMatch(RetentionPreview::isCounted)) {
                 throw needsConfirmation("this retention would expire stored messages of " + topic);
             }
             return topics.update(session.scope(), topic, change);

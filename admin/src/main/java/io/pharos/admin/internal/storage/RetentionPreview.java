@@ -81,14 +81,19 @@ public record RetentionPreview(
         return unread;
     }
 
+    /** False for a broker group that is down. */
+    public boolean isCounted() {
+        return messages >= 0;
+    }
+
     /** Whether messages expire at once, or earlier than before. */
     public boolean losesMessages() {
-        return messages < 0 || toHours < fromHours || expiring > 0;
+        return !isCounted() || toHours < fromHours || expiring > 0;
     }
 
     /** The consequences, unread messages first, a sentence each. */
     public List<String> describe() {
-        if (messages < 0) {
+        if (!isCounted()) {
             return List.of(
                     broker + ": is down, so it is not known how many of its messages would expire when it returns.");
         }
