@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
@@ -27,8 +28,9 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.pause.GroupPause;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -262,7 +264,7 @@ class CatalogTest {
         assertThat(TestCluster.read(b, "reused", 0)).isEmpty();
         assertThat(b.config().number("fileReservedTime")).isEqualTo(720);
         await().untilAsserted(
-                        () -> assertThat(output("kv list PHAROS_MISSED_b")).doesNotContain(":"));
+                        () -> assertThat(output("kv list PHAROS_CHANGED_b")).doesNotContain(":"));
     }
 
     @Test
@@ -378,6 +380,14 @@ class CatalogTest {
         ok("topic update orders --retention 1h -y");
         TestCluster.send(b, "orders", "kept");
         stopGroup("b");
+        try (PharosAdmin admin = PharosAdmin.builder(cluster.addresses())
+                .credentials("admin", "admin-secret")
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect()) {
+            admin.topics().setAttributes("orders", Map.of("reserve.time", "100"));
+            assertThatThrownBy(() -> admin.topics().setAttributes("orders", Map.of("reserve.time", "50")))
+                    .hasMessageContaining("would expire");
+        }
         assertThat(cluster.expect(2, "topic update orders --retention 30d" + credentials)
                         .out())
                 .contains("b: is down, so it is not known how many");
@@ -395,13 +405,45 @@ class CatalogTest {
     }
 
     @Test
-    void oldNoteDeletesNoRecreatedSuperUser() throws Exception {
-        ok("user create root --super --broker b");
-        ok("kv put PHAROS_MISSED_b " + Subject.Type.USER.of("root").key() + " "
-                + status(a).nextMillis());
+    void recordOfAnEarlierReleaseDeletesNoRecreatedUser() throws Exception {
+        long deleted = status(b).nextMillis() - 1;
+        Stream.of(a, b).forEach(broker -> broker.call(UserRequest.of(UserRequest.Kind.DELETE, "shop")));
+        ok(
+                "user create shop --broker b --secret-file " + file("again", "again-secret"),
+                "acl grant shop Pub Topic:orders --broker b");
+        stopGroup("b");
+        ok("kv put PHAROS_MISSED_b " + NoteKeys.of(CatalogKind.USER, "shop") + " " + deleted);
 
-        assertThat(cluster.expect(2, "broker add b" + credentials).err()).contains("add --yes to delete user root");
-        assertThat(output("user list --broker b")).contains("root");
+        startGroup("b");
+        await().untilAsserted(
+                        () -> assertThat(output("kv list PHAROS_MISSED_b")).doesNotContain(":"));
+        ok("broker add b -y");
+
+        await().until(() -> sends(b, "shop", "again-secret"));
+    }
+
+    @Test
+    void withoutTheCatalogARevocationFailsAndDoctorSaysWhy() throws Exception {
+        assertThat(output("doctor")).doesNotContain("catalog");
+        stopGroup("b");
+        startGroup(
+                "b", "innerClientAuthenticationCredentials={\"accessKey\":\"other\",\"secretKey\":\"other-secret\"}");
+        await().untilAsserted(() -> assertThat(output("doctor"))
+                .contains("The catalog of DefaultCluster is not active", "a cannot fetch from b"));
+        stopGroup("b");
+
+        assertThat(cluster.fails("user delete shop -y" + credentials))
+                .contains("a ok deleted", "b FAILED", "run this command again");
+        assertThat(cluster.fails("topic delete orders -y" + credentials)).contains("b has no registered replica");
+        assertThat(a.topics()).containsKey("orders");
+
+        assertThat(cluster.expect(0, "broker remove b -y" + credentials).err()).contains("pharos broker add b");
+        ok("topic purge orders -y");
+        launch("b");
+        await().until(() -> !Roster.read(a.client()).refused().isEmpty());
+        assertThat(cluster.fails("undrain b" + credentials)).contains("the catalog does not have it", "--keep-data");
+        ok("broker add b --keep-data -y");
+        assertThat(sends(b, "shop", "shop-secret")).isFalse();
     }
 
     @Test
@@ -481,15 +523,23 @@ class CatalogTest {
         assertThat(output("user list --broker c")).contains("admin").doesNotContain("shop");
     }
 
-    /** Pharos 1.2.0 has sent the plain request, and has left this note. */
+    /** Pharos 1.2.0 has sent the plain request, and has left these records. */
     @Test
-    void noteFromBeforeTheCatalogIsTakenOver() throws Exception {
+    void recordsFromBeforeTheCatalogAreTakenOver() throws Exception {
+        BrokerClient c = startGroup("c");
+        await().ignoreExceptions().untilAsserted(() -> ok("broker add c"));
         stopGroup("b");
+        stopGroup("c");
         a.call(UserRequest.of(UserRequest.Kind.DELETE, "shop"));
-        ok("kv put PHAROS_MISSED_b USER:fb54f3c5-992b-36d0-81bb-16e8e92d968d 1");
-        startGroup("b");
+        for (String group : List.of("b", "c")) {
+            ok("kv put PHAROS_MISSED_" + group + " USER:fb54f3c5-992b-36d0-81bb-16e8e92d968d 1");
+        }
 
-        assertThat(sends(b, "shop", "shop-secret")).isFalse();
+        startGroup("b");
+        assertThat(sends(b, "shop", "shop-secret")).as("while c is down").isFalse();
+        startGroup("c");
+
+        assertThat(List.of(b, c)).noneMatch(broker -> sends(broker, "shop", "shop-secret"));
         awaitEqual();
     }
 

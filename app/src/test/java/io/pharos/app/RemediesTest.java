@@ -19,10 +19,6 @@ import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
-import io.pharos.protocol.frame.Request;
-import io.pharos.protocol.internal.access.RotateSecret;
-import io.pharos.protocol.internal.access.UserRequest;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -124,24 +120,13 @@ class RemediesTest {
                 }),
                 new Row("clerk (only on b)", "broker copy-metadata", () -> ok("user create clerk -b b")),
                 new Row(
-                        "clerk (only on b)",
-                        "broker add",
-                        () -> missWithOlderTool("clerk", UserRequest.of(UserRequest.Kind.DELETE, "clerk")),
-                        () -> assertThat(cluster.ok(signed("user list"))).doesNotContain("clerk")),
-                new Row(
                         "[left_topic] mover",
                         "group forget",
                         this::leaveTopic,
                         () -> assertThat(broker("a").offsets().get("mover", "orders", 0))
                                 .isNegative()),
-                new Row("b: has missed changes: update user shop", "broker add", () -> {
-                    revoked.add(secret);
-                    secret = "next-secret-" + count;
-                    credentials("shop", secret);
-                    missWithOlderTool("shop", new RotateSecret("shop", secret, 0));
-                }),
                 new Row(
-                        "b: has missed changes: create topic late",
+                        "[stop_write] b: is read-only",
                         "undrain",
                         () -> {
                             drain("b");
@@ -202,10 +187,11 @@ class RemediesTest {
                             cluster().group("c").orElseThrow().syncStateSet().size() == 3);
                 }),
                 new Row(
-                        "c: is running, but has missed changes since it was drained or removed, so the name servers refuse it",
+                        "c: is running, but lacks changes from after its drain or removal, so the name servers refuse it",
                         "undrain",
                         () -> {
                             retireElected();
+                            ok("topic delete late -y");
                             launchElected(3);
                         }),
                 new Row(
@@ -359,15 +345,6 @@ class RemediesTest {
         broker("a")
                 .call(HeartBeat.of(new HeartBeatBody(
                         "client", new TreeSet<>(), new TreeMap<>(Map.of("mover", member)), 0, false)));
-    }
-
-    /** The command line of Pharos 1.2.0 writes to no catalog, and only leaves a note for a group that is down. */
-    private void missWithOlderTool(String user, Request change) throws Exception {
-        stop("b");
-        Roster.read(broker("a").client()).brokers().forEach(running -> running.call(change));
-        ok("kv put PHAROS_MISSED_b " + Subject.Type.USER.of(user).key() + " "
-                + Clock.system().wallMillis());
-        launch("b");
     }
 
     private void rotate() throws IOException {

@@ -49,7 +49,6 @@ class RemedyCoverageTest {
 
     /** By source and command, the text of the finding in the row of {@link RemediesTest} that follows the remedy. */
     private static final Map<String, String> ROWS = Map.ofEntries(
-            Map.entry("AccessChecks: broker add", "clerk (only on b)"),
             Map.entry("AccessChecks: broker copy-metadata", "clerk (only on b)"),
             Map.entry("AccessChecks: config set", "serves the requests that access control would deny"),
             Map.entry("BrokerGroup: replica remove", "[group_down] c"),

@@ -1,5 +1,6 @@
 package io.pharos.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,23 +13,29 @@ import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.base.Clock;
+import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
-import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testkit.TestPorts;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker groups that join, or return after changes. The two name servers have no peers. */
 @Tag(Tags.INTEGRATION)
@@ -97,11 +104,7 @@ class ReturningGroupTest {
                 "topic update orders -q 3",
                 "group delete former -y",
                 "config set fileReservedTime=720 -y");
-        // As mqadmin does it.
-        a.putGroup(a.groups().get("billing"), 4);
-        a.call(new DeleteTopicInBroker("gone"));
-        a.client().call(cluster.nameServer(1).address(), new DeleteTopic("gone", null));
-        await().until(() -> cluster.ok("kv list PHAROS_MISSED_b").contains("DELETED_TOPIC:gone"));
+        ok("topic delete gone -y", "group update billing --max-retries 4");
         startRefused();
 
         assertThat(cluster.fails("cluster"))
@@ -127,25 +130,67 @@ class ReturningGroupTest {
             assertThat(new TopicRoutes(a.client()).writableBrokers(nameServer, "reused"))
                     .hasSize(2);
         }
-        assertThat(cluster.ok("kv list PHAROS_MISSED_b")).hasLineCount(1);
+        await().untilAsserted(
+                        () -> assertThat(cluster.ok("kv list PHAROS_CHANGED_b")).hasLineCount(1));
     }
 
-    /** The keys are stored on name servers, so later releases must read them. */
+    /** Pharos 1.1.0 has left only the state, and 1.2.0 these records. */
     @Test
-    void outdatedGroupNeedsARecordOfWhatItHasMissed() throws Exception {
+    void refusedGroupOfAnEarlierReleaseNeedsItsRecords() throws Exception {
+        ok("topic create gone", "group create former");
         TestCluster.send(b, "orders", "purged");
         stopB();
         a.call(UserRequest.of(UserRequest.Kind.DELETE, "shop"));
+        a.call(new DeleteTopicInBroker("gone"));
+        a.call(new DeleteGroup("former", true));
         Roster.read(a.client()).set("b", RosterEntry.State.OUTDATED);
         startRefused();
-        assertThat(cluster.fails("broker add b")).contains("no complete record", "--keep-data");
+        assertThat(cluster.fails("broker add b")).contains("the catalog does not have it", "--keep-data");
 
-        ok("kv put PHAROS_MISSED_b PURGED_TOPIC:orders " + Clock.system().wallMillis());
-        assertThat(cluster.expect(2, "broker add b").err()).contains("add --yes to delete user shop on b");
-        ok("kv put PHAROS_MISSED_b USER:fb54f3c5-992b-36d0-81bb-16e8e92d968d 1", "broker copy-metadata a b");
+        cluster.stopBroker("b");
+        for (String key : List.of(
+                "PURGED_TOPIC:orders",
+                "DELETED_TOPIC:gone",
+                "DELETED_GROUP:former",
+                "USER:fb54f3c5-992b-36d0-81bb-16e8e92d968d")) {
+            ok("kv put PHAROS_MISSED_b " + key + " " + Clock.system().wallMillis());
+        }
+        cluster.launchBroker("b", SERVERS);
+        await().ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(cluster.ok("undrain b --dry-run")).contains("purge topic orders"));
+        ok("undrain b");
 
+        b = Roster.read(a.client()).broker("b");
         assertThat(TestCluster.read(b, "orders", 0)).isEmpty();
-        assertThat(cluster.ok("user list")).doesNotContain("shop");
+        assertThat(cluster.ok("export") + cluster.ok("user list")).doesNotContain("shop", "gone", "former");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void purgedMessagesReturnOnlyOnRequest(boolean keepsData) throws Exception {
+        TestCluster.send(b, "orders", "purged");
+        stopB();
+        assertThat(cluster.fails("topic purge orders -y")).contains("b has no registered replica");
+        ok("broker remove b -y", "topic purge orders -y");
+        int metricsPort = TestPorts.reserve();
+        startRefused("metricsPort=" + metricsPort);
+        await().until(() -> {
+            try (InputStream metrics = URI.create("http://127.0.0.1:" + metricsPort + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                // As the chart's job reads it.
+                return Pattern.compile("\npharos_awaits_undrain[^ ]* 1")
+                        .matcher(new String(metrics.readAllBytes(), UTF_8))
+                        .find();
+            }
+        });
+
+        ok("broker add b" + (keepsData ? " --keep-data -y" : ""));
+
+        await().ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(TestCluster.read(b, "orders", 0)).hasSize(keepsData ? 1 : 0));
     }
 
     private void startBWithoutItsDisk() throws Exception {
@@ -177,7 +222,7 @@ class ReturningGroupTest {
     void startWithoutTheDiskDoesNotAdmitAnOutdatedStore() throws Exception {
         TestCluster.send(b, "orders", "kept");
         stopB();
-        ok("broker remove b -y", "user delete shop -y");
+        ok("broker remove b -y", "user delete shop -y", "group delete billing -y");
         startBWithoutItsDisk();
         stopBWithoutItsDisk();
         // The old store returns at another address.
@@ -221,7 +266,7 @@ class ReturningGroupTest {
         ok("drain b -y");
         cluster.stopBroker("slave");
         stopB();
-        ok("user delete shop -y", "topic create late");
+        ok("user delete shop -y", "group delete billing -y", "topic create late");
         cluster.launchBroker("slave", slave);
         startRefused("brokerRole=SYNC_MASTER");
 
@@ -243,7 +288,12 @@ class ReturningGroupTest {
     }
 
     @Test
-    void purgeNeedsEachNameServerThatCannotLearnOfItFromAPeer() throws Exception {
+    void purgeOutsideTheCatalogNeedsEachNameServerThatCannotLearnOfItFromAPeer() throws Exception {
+        stopB();
+        cluster.stopBroker("a");
+        a = cluster.startBroker("a", SERVERS, "brokerAllow=127.0.0.9");
+        cluster.startBroker("b", SERVERS, "brokerAllow=127.0.0.9");
+        await().untilAsserted(() -> assertThat(cluster.run("doctor").out()).contains("a cannot fetch from b"));
         stopB();
         ok("broker remove b -y");
         TestCluster.send(a, "orders", "one");

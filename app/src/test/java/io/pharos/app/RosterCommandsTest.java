@@ -99,10 +99,9 @@ class RosterCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topic delete orders -y", "topic purge orders -y", "user update shop --disable"})
-    void retiredGroupThatHasMissedAChangeReturnsOnlyEmptyOrOnRequest(String change) throws Exception {
+    @ValueSource(strings = {"topic delete orders -y", "topic purge orders -y", "group delete billing -y"})
+    void retiredGroupThatLacksARemovalReturnsOnlyEmptyOrOnRequest(String change) throws Exception {
         addSecond();
-        cluster.ok("user create shop");
         cluster.ok("drain b -y");
         stopGroup("b");
 
@@ -122,24 +121,18 @@ class RosterCommandsTest {
         await().until(() -> Roster.read(first.client()).isMember("b"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void removedGroupIsOutdatedByARevocationBeforeItsRemovalUnlessItHasReturnedSince(boolean returns) throws Exception {
+    @Test
+    void removedGroupGetsARevocationWithoutACommand() throws Exception {
         addSecond();
         cluster.ok("user create shop");
         stopGroup("b");
         assertThat(cluster.ok("user delete shop -y")).contains("b ok is down");
-        if (returns) {
-            cluster.startBroker("b", SERVERS);
-            await().untilAsserted(() -> assertThat(cluster.ok("user list")).doesNotContain("shop"));
-            stopGroup("b");
-        }
+        assertThat(cluster.expect(0, "broker remove b -y").err()).doesNotContain("pharos broker add b");
+        assertThat(Roster.read(first.client()).groups().get("b").state()).isEqualTo(State.RETIRED);
 
-        assertThat(cluster.expect(0, "broker remove b -y").err().contains("pharos broker add b"))
-                .isEqualTo(!returns);
+        cluster.startBroker("b", SERVERS);
 
-        assertThat(Roster.read(first.client()).groups().get("b").state())
-                .isEqualTo(returns ? State.RETIRED : State.OUTDATED);
+        await().untilAsserted(() -> assertThat(cluster.ok("user list -b b")).doesNotContain("shop"));
     }
 
     @Test

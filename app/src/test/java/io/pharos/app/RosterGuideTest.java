@@ -95,7 +95,7 @@ class RosterGuideTest {
         await().ignoreExceptions()
                 .untilAsserted(
                         () -> assertThat(TestCluster.read(second, "old", 0)).isEmpty());
-        assertThat(ClusterCatalog.sync(second)).isEmpty();
+        assertThat(ClusterCatalog.sync(second).excludedTopics()).isEmpty();
         assertThat(second.topics()).containsKey("old");
     }
 

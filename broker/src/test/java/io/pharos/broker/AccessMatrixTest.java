@@ -55,6 +55,7 @@ import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
+import io.pharos.protocol.internal.catalog.RepeatRemovals;
 import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.internal.group.DropDeadLetters;
@@ -368,6 +369,7 @@ class AccessMatrixTest {
                 new MarkResentLetters(group, 0, List.of(0L)),
                 new GetResentLetters(group, 0),
                 new GetCatalogStatus(false, true),
+                new RepeatRemovals(),
                 new FetchCatalog("other", 1, true, 1, null, 0, null),
                 new CreateTopic(config, "TBW102", null),
                 new CreateTopics(List.of(config)),

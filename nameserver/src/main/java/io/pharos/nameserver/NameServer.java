@@ -126,7 +126,7 @@ public final class NameServer implements AutoCloseable {
         NameServerAccess access = NameServerAccess.of(config, metrics, clock, fenceLoop);
         OperatorCheck operators = access.operatorCheck(config, client, routes);
         peers = PeerSetup.of(config, client, access.peerCredential(), fences, routes, clock, fenceLoop);
-        roster = RosterSetup.open(directory.path(), kv, fences, routes, metrics, clock, fenceLoop);
+        roster = RosterSetup.open(directory.path(), fences, routes, metrics, clock, fenceLoop);
         peers.share(roster.store());
         AddressAliases aliases = new AddressAliases(networks(), kv);
         watch = WatchSetup.start(config, routes, aliases, clock, timer);

@@ -6,7 +6,6 @@ import io.pharos.base.Scheduler;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.internal.RosterService;
 import io.pharos.nameserver.internal.RosterStore;
-import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.extension.Decision;
@@ -19,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Connects the roster to the data directory, the fences and the metrics. */
-record RosterSetup(RosterStore store, RosterService membership, KvStore kv) {
+record RosterSetup(RosterStore store, RosterService membership) {
     /** A burst of registrations costs one write. */
     private static final Duration SAVE_PERIOD = Duration.ofMillis(200);
 
@@ -28,13 +27,7 @@ record RosterSetup(RosterStore store, RosterService membership, KvStore kv) {
 
     /** {@code disk} may block. A failed write shows as its failing job. */
     static RosterSetup open(
-            Path directory,
-            KvStore kv,
-            FenceStore fences,
-            Routes routes,
-            NameServerMetrics metrics,
-            Clock clock,
-            Scheduler disk)
+            Path directory, FenceStore fences, Routes routes, NameServerMetrics metrics, Clock clock, Scheduler disk)
             throws IOException {
         RosterStore store = RosterStore.open(directory, FileOps.system(), clock);
         RosterService membership =
@@ -63,7 +56,7 @@ record RosterSetup(RosterStore store, RosterService membership, KvStore kv) {
                         .filter(group -> group.lostStore() != null)
                         .limit(MAX_SERIES)
                         .forEach(group -> values.call(1, group.cluster(), group.name())));
-        RosterSetup setup = new RosterSetup(store, membership, kv);
+        RosterSetup setup = new RosterSetup(store, membership);
         disk.every(SAVE_PERIOD, () -> {
             membership.evictOutdated();
             setup.save();
@@ -89,7 +82,7 @@ record RosterSetup(RosterStore store, RosterService membership, KvStore kv) {
     void save() {
         try {
             store.save();
-            membership.deletions().save(kv);
+
         } catch (IOException failure) {
             throw new UncheckedIOException("the roster cannot be stored; check the disk", failure);
         }

@@ -130,21 +130,21 @@ public class RosterTest {
             rig.start();
             RevisionTest.register(rig);
             rig.call(new ChangeBrokerRoster("a", State.RETIRED, null));
-            rig.call(new DeleteTopic("other", "c"));
             RevisionTest.register(rig);
             assertThat(states(rig)).as("drained and still running").containsExactly(State.RETIRED);
 
             unregister(rig);
-            rig.call(new DeleteTopic("orders", "another cluster"));
+            rig.call(new DeleteTopic("orders", "c"));
             RevisionTest.register(rig);
             assertThat(states(rig)).containsExactly(State.MEMBER);
 
             rig.call(new ChangeBrokerRoster("a", State.RETIRED, null));
             unregister(rig);
-            rig.call(new DeleteTopic("orders", "c"));
+            rig.call(new ChangeBrokerRoster("a", null, null, true));
             assertThat(rig.call(RevisionTest.registration())).satisfies(refusal -> {
                 assertThat(refusal.code()).isEqualTo(ResponseCode.NO_PERMISSION);
                 assertThat(refusal.remark()).contains("has missed a deletion", "pharos undrain");
+                assertThat(refusal.ext().get(StoreId.AWAITS_UNDRAIN)).isNotNull();
             });
         }
     }
@@ -220,7 +220,7 @@ public class RosterTest {
         register(informed, broker("a", 0, "a:1", "old"), true);
         change(informed, new ChangeBrokerRoster("a", State.RETIRED, null));
         stale.merge(informed.groups());
-        informed.update(before -> before.missedDeletion(group -> true, clock.wallMillis()));
+        change(informed, new ChangeBrokerRoster("a", null, null, true));
         clock.advance(Duration.ofMinutes(1));
         register(stale, broker("a", 0, "a:1", store), true);
 

@@ -2,7 +2,6 @@ package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.internal.PublishedSlots;
-import io.pharos.nameserver.internal.RosterService;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.frame.Reply;
@@ -29,11 +28,10 @@ final class BrokerHandlers {
     private final Routes routes;
     private final Ownership owners;
     private final PublishedSlots slots;
-    private final RosterService membership;
 
-    BrokerHandlers(Routes routes, Ownership owners, RosterService membership, PublishedSlots slots) {
+    BrokerHandlers(Routes routes, Ownership owners, PublishedSlots slots) {
         this.slots = slots;
-        this.membership = membership;
+
         this.routes = routes;
         this.owners = owners;
     }
@@ -84,7 +82,6 @@ final class BrokerHandlers {
     private CompletionStage<Reply> deleteRoute(DeleteTopic request, Exchange exchange) {
         String cluster = request.clusterName();
         return routes.deleteTopic(request.topic(), cluster).thenApply(removed -> {
-            membership.topicDeleted(request.topic(), cluster);
             if (!removed.isEmpty()) {
                 Audit.changed(
                         "topic deleted",

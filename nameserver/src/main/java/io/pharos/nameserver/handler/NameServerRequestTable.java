@@ -164,7 +164,7 @@ public final class NameServerRequestTable {
         ConfigStore<LiveSettings> config = subjects.config();
         Executor admin = pools.admin();
         QueryHandlers query = new QueryHandlers(routes, config, internals.aliases());
-        BrokerHandlers broker = new BrokerHandlers(routes, subjects.owners(), membership, internals.slots());
+        BrokerHandlers broker = new BrokerHandlers(routes, subjects.owners(), internals.slots());
         KvHandlers store = new KvHandlers(kv, logLimiter);
         ConfigHandlers settings = new ConfigHandlers(config);
         FenceHandlers fences = new FenceHandlers(subjects.fencing(), health);

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * MEMBER    its store registers under a free name          RETIRED, and that name is the MEMBER
  * MEMBER    the only broker's address has a new name       RETIRED
  * RETIRED   a broker returns                               MEMBER
- * RETIRED   a deletion or revocation while it is down      OUTDATED, which refuses its stores
+ * RETIRED   a command notes that it needs an undrain       OUTDATED, which refuses its stores
  * RETIRED   a former store registers                       OUTDATED
  * OUTDATED  undrain, or a master with an empty store       MEMBER
  *
@@ -354,17 +354,6 @@ public record Membership(SortedMap<String, RosterEntry> groups) {
 
     private Membership set(String name, State state, long now) {
         return change(new ChangeBrokerRoster(name, state, null), store -> true, now);
-    }
-
-    /** A topic has been deleted without these groups. */
-    public Membership missedDeletion(Predicate<RosterEntry> isAbsent, long now) {
-        Membership next = this;
-        for (RosterEntry group : groups.values()) {
-            next = group.state() == State.RETIRED && isAbsent.test(group)
-                    ? next.put(group.in(State.OUTDATED), now)
-                    : next;
-        }
-        return next;
     }
 
     /** Adopts the entries of a peer that are later than this name server's. */

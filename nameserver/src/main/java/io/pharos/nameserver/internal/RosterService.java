@@ -59,7 +59,7 @@ public final class RosterService {
     private final Clock clock;
     private final BiConsumer<String, BrokerIdentity> beforeRename;
     private final RefusedBrokers refused;
-    private final DeletionNotes deletions = new DeletionNotes();
+
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** Those of the registered brokers, by address. */
@@ -286,23 +286,6 @@ public final class RosterService {
                 .map(member -> new BrokerIdentity(group.cluster(), group.name(), member.id(), member.address()))
                 .toList();
         routes.unregister(replicas, ANY_CONNECTION).toCompletableFuture().join();
-    }
-
-    /** A topic of a cluster, or for null of all, has been deleted. */
-    public void topicDeleted(String topic, @Nullable String cluster) {
-        Predicate<RosterEntry> isAbsent = group -> routes.group(group.name()) == null
-                && (cluster == null || cluster.isEmpty() || cluster.equals(group.cluster()));
-        roster.update(before -> before.missedDeletion(isAbsent, clock.wallMillis()));
-        roster.current()
-                .all()
-                .filter(group -> group.state() == RosterEntry.State.OUTDATED
-                        && isAbsent.test(group)
-                        && !group.replicas().isEmpty())
-                .forEach(group -> deletions.add(group.name(), topic, clock.wallMillis()));
-    }
-
-    public DeletionNotes deletions() {
-        return deletions;
     }
 
     /** The member or running group that has a replica at an address; null for none. */

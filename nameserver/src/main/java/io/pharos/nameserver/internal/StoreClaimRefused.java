@@ -26,7 +26,8 @@ public final class StoreClaimRefused extends RuntimeException {
         BrokerRoster.Clone copy = new BrokerRoster.Clone(applicant.name(), applicant.address(), refusal.group());
         return switch (refusal.reason()) {
             case POSSIBLE_COPY, COPY -> copy.problem() + "; " + copy.remedy();
-            // The chart's job finds the start of this remark in the broker's readiness.
+
+            // The charts of releases 1.1 and 1.2 look for the start of this remark.
             case NEEDS_UNDRAIN ->
                 "broker " + group + " has missed a deletion or a change of rights since it was drained or"
                         + " removed; bring it up to date with 'pharos undrain " + group + "'";
@@ -45,6 +46,7 @@ public final class StoreClaimRefused extends RuntimeException {
     public Reply reply() {
         ExtFields fields = ExtFields.builder()
                 .put(StoreId.REFUSED, "true")
+                .put(StoreId.AWAITS_UNDRAIN, reason == Reason.NEEDS_UNDRAIN ? "true" : null)
                 .put(StoreId.CLONE, reason == Reason.COPY ? "true" : null)
                 .build();
         return new Reply(ResponseCode.NO_PERMISSION, getMessage(), fields, Command.NO_BODY);

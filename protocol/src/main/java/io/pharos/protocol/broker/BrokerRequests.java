@@ -25,6 +25,7 @@ import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
+import io.pharos.protocol.internal.catalog.RepeatRemovals;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.protocol.internal.group.DeleteTopics;
@@ -254,6 +255,7 @@ public final class BrokerRequests {
             GetGroupMembers.SPEC,
             GetCatalogStatus.SPEC,
             FetchCatalog.SPEC,
+            RepeatRemovals.SPEC,
             ReadSavedTail.SPEC,
             DeleteSavedTail.SPEC);
 

@@ -29,7 +29,6 @@ import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
-import io.pharos.protocol.internal.roster.Subject;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -408,7 +407,6 @@ public final class AccessAdmin {
     /** Even a grant can take a right away, because it may replace an entry or hide a wider one. */
     private static <T> List<Outcome> change(Survey<T> groups, String user, BiFunction<BrokerClient, T, Step> step) {
         return ChangeExecutor.run(ChangePlan.of(ChangePlan.Kind.REVOKING, groups, step)
-                .changing(Subject.Type.USER.of(user))
-                .sharing(Sharing.of(CatalogKind.USER)));
+                .sharing(Sharing.of(CatalogKind.USER).about(user)));
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds a broker group that the name servers refuse as outdated, and lets it register again. */
+/** Finds a broker group that the name servers refuse until its undrain, and lets it register again. */
 public final class Admission {
     /** A broker that was refused registers again within 30 s. */
     private static final Duration REGISTRATION = Duration.ofSeconds(60);
@@ -28,11 +28,11 @@ public final class Admission {
                 .orElseThrow(() -> AdminException.needsOtherCommand(
                         AdminException.Kind.UNREACHABLE,
                         name
-                                + " has missed changes since it was drained or removed, and no master of it responds; start its brokers, and if they get no master, run 'pharos broker elect "
+                                + " waits for its undrain, and no master of it responds; start its brokers, and if they get no master, run 'pharos broker elect "
                                 + name + " --force'"));
     }
 
-    /** The master of an outdated group; empty if none runs. Another broker may have its address by now. */
+    /** The master of a refused group; empty if none runs. Another broker may have its address by now. */
     public static Optional<BrokerClient> find(Roster members, String name) {
         BrokerData registered = members.registrations().get(name);
         String address = registered != null && registered.addresses().containsKey(0L)

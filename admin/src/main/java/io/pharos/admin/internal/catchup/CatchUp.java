@@ -6,8 +6,8 @@ import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.GroupNotes;
 import io.pharos.admin.internal.cluster.KeyValues;
-import io.pharos.admin.internal.cluster.MissedChanges;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
@@ -16,8 +16,14 @@ import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus.Details;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
+import io.pharos.protocol.internal.catalog.RepeatRemovals;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.TopicConfig;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,23 +31,26 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The plan that brings one broker group up to date with the others: users, rights, quotas, run-time settings, topics and consumer groups,
- * with the deletions and purges that it has missed. Making the plan changes nothing. Not thread-safe.
+ * The plan that gives one broker group what the catalog leaves to an operator: the topics, users, quotas, run-time settings and consumer
+ * groups that it lacks, and the deletions and purges that wait for it. Making the plan changes nothing of these. Not thread-safe.
  */
 public final class CatchUp {
+    /** A lane hands its messages back before its deletion. */
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(2);
+
     private final Survey<Metadata> others;
     private final Roster members;
     private final Metadata target;
     private final Set<Flag> flags;
+    private final boolean repeatsRemovals;
     private final List<Removal> removals;
     private final Edits edits;
     private final MetadataCopy copy;
 
-    /** What the operator has asked for. Without any, the group gets only what it has missed. */
+    /** What the operator has asked for. Without any, the group gets only the topics and removals from its absence. */
     public enum Flag {
         /** Also create what the group never had. Every source must respond, because one may have the only offsets of a group. */
         ADD_ALL,
@@ -59,30 +68,43 @@ public final class CatchUp {
         this.others = others;
         this.flags = flags;
         members = others.members();
-        List<String> excludedTopics = ClusterCatalog.sync(broker);
-        Metadata stored = Metadata.read(members, broker);
         List<Metadata> sources = sources(others);
         boolean isOutdated = members.isOutdated(broker.name());
-        if (flags.contains(Flag.ADD_ALL) || sources.isEmpty()) {
+        if (flags.contains(Flag.ADD_ALL) || sources.isEmpty() || isOutdated) {
             others.requireComplete();
         }
-        if (isOutdated && !flags.contains(Flag.KEEP_DATA)) {
-            requireRecords(members, stored, sources);
-            removals = Removal.plan(stored, sources);
-        } else {
-            removals = List.of();
-        }
-        target = stored.after(removals);
-        edits = new Edits(
-                target,
-                sources,
-                flags.contains(Flag.ADD_ALL),
-                isOutdated || flags.contains(Flag.ACCEPT_STORE),
-                flags.contains(Flag.CHOSEN_SOURCE) ? List.of() : excludedTopics);
-        copy = new MetadataCopy(target, edits);
+        repeatsRemovals = isOutdated && !flags.contains(Flag.KEEP_DATA);
+        Map<String, String> earlier = new GroupNotes(members, broker.name()).read(NoteKeys.earlier(broker.name()));
+        Details details = repeatsRemovals ? requireRemovals(broker, earlier, sources) : ClusterCatalog.sync(broker);
+        removals = repeatsRemovals ? details.removals() : List.of();
+        target = Metadata.read(broker).after(removals);
+        edits = new Edits(target, sources, goal(details, earlier, isOutdated));
+        copy = new MetadataCopy(broker, edits);
         if (flags.contains(Flag.ADD_ALL) || isOutdated || !edits.newTopics.isEmpty()) {
             requireProtection(sources);
         }
+    }
+
+    /** {@code earlier} has the records of Pharos 1.2.0, which recorded no creation, and no change by {@code mqadmin}. */
+    private Edits.Goal goal(Details details, Map<String, String> earlier, boolean isOutdated) {
+        Set<String> deliberate =
+                Set.copyOf(List.of(earlier.getOrDefault(NoteKeys.DRAINED, "").split(" ", -1)));
+        Predicate<Difference<?>> isNew =
+                difference -> !deliberate.contains(NoteKeys.of(difference.kind(), difference.name()));
+        boolean hadOtherStore = members.find(name())
+                .map(RosterEntry::master)
+                .filter(store -> !store.superseded().isEmpty())
+                .isPresent();
+        boolean isUncovered = flags.contains(Flag.KEEP_DATA)
+                || flags.contains(Flag.ACCEPT_STORE)
+                || (isOutdated && (hadOtherStore || !earlier.isEmpty()));
+        Set<String> later = Set.copyOf(details.laterTopics());
+        return new Edits.Goal(
+                flags.contains(Flag.ADD_ALL),
+                difference -> (difference.kind() == CatalogKind.TOPIC && later.contains(difference.name()))
+                        || ((isUncovered || earlier.containsKey(NoteKeys.DRAINED)) && isNew.test(difference)),
+                user -> flags.contains(Flag.KEEP_DATA) || (isUncovered && isNew.test(user)),
+                flags.contains(Flag.CHOSEN_SOURCE) ? Set.of() : Set.copyOf(details.excludedTopics()));
     }
 
     /** Plans from all other groups of the target's cluster. */
@@ -95,41 +117,20 @@ public final class CatchUp {
         if (source.name().equals(target.name())) {
             throw AdminException.invalid("the source and the target are the same broker");
         }
-        // The operator has chosen the source, so it counts whatever it has missed.
-        Metadata chosen = Metadata.read(source, new MissedChanges(members.client(), source.name(), Map.of()));
         return new CatchUp(
                 target,
-                new Survey<>(members, Scope.ALL, Map.of(source, chosen), List.of()),
+                new Survey<>(members, Scope.ALL, Map.of(source, Metadata.read(source)), List.of()),
                 Set.of(Flag.ADD_ALL, Flag.CHOSEN_SOURCE));
     }
 
-    /** Plans what a group has missed; empty, without reading any broker's tables, if it cannot have missed anything. */
-    public static Optional<CatchUp> ofMissed(Roster members, BrokerClient target) {
-        MissedChanges missed = MissedChanges.read(members, target.name());
-        boolean mayHaveMissed = isRefused(members, target.name())
-                || !missed.isEmpty()
-                || missed.drained()
-                        .filter(drained -> !drained.bootMillis()
-                                .equals(Long.toString(target.runtime().bootMillis())))
-                        .isPresent();
-        return mayHaveMissed ? Optional.of(of(members, target, Set.of())) : Optional.empty();
-    }
-
-    /**
-     * Records in what a drained group differs from the others, so that its return keeps those differences.
-     *
-     * @param isRepeated whether writes were already stopped, so that an earlier record stays
-     */
-    public static void recordDrain(Roster members, BrokerClient drained, boolean isRepeated) {
-        Metadata own = Metadata.read(members, drained);
-        if (!isRepeated || own.missed().drained().isEmpty()) {
-            Set<String> differences = Comparison.of(own, sources(othersOf(members, drained)))
-                    .all()
-                    .map(difference -> difference.subject().key())
-                    .collect(Collectors.toSet());
-            own.missed().clearRemovals();
-            own.missed().putDrained(new MissedChanges.Drained(own.bootMillis(), differences));
-        }
+    /** Plans the return of a drained or removed group; empty, without reading the other brokers, if the catalog has done all. */
+    public static Optional<CatchUp> ofReturn(Roster members, BrokerClient target) {
+        String name = target.name();
+        List<String> later = ClusterCatalog.sync(target).laterTopics();
+        boolean needsPlan = isRefused(members, name)
+                || (!later.isEmpty() && !target.topics().keySet().containsAll(later))
+                || new GroupNotes(members, name).read(NoteKeys.earlier(name)).containsKey(NoteKeys.DRAINED);
+        return needsPlan ? Optional.of(of(members, target, Set.of())) : Optional.empty();
     }
 
     private static boolean isRefused(Roster members, String name) {
@@ -145,7 +146,7 @@ public final class CatchUp {
                                         && !other.name().equals(target.name())
                                         && !members.isOutdated(other.name()))
                                 .toList(),
-                        other -> Metadata.read(members, other))
+                        Metadata::read)
                 .plus(members.isKept() ? members.failures(cluster) : members.unreachable());
         return new Survey<>(members, cluster, read.value(), read.failures());
     }
@@ -154,7 +155,7 @@ public final class CatchUp {
     private static List<Metadata> sources(Survey<Metadata> others) {
         List<Metadata> serving = preferring(List.copyOf(others.value().values()), Metadata::isServing);
         return preferring(
-                serving, other -> others.members().isMember(other.broker().name()) && !other.wasAway());
+                serving, other -> others.members().isMember(other.broker().name()));
     }
 
     private static List<Metadata> preferring(List<Metadata> all, Predicate<Metadata> isPreferred) {
@@ -163,23 +164,32 @@ public final class CatchUp {
                 : all;
     }
 
-    /** A name server that does not respond may have the only record of a deletion. */
-    private static void requireRecords(Roster members, Metadata target, List<Metadata> sources) {
+    /** Throws unless the broker knows all removals that it lacks. A name server that does not respond may have the only note of another. */
+    private Details requireRemovals(BrokerClient broker, Map<String, String> earlier, List<Metadata> sources) {
         new Partial<>(members, members.unreachable()).requireComplete();
-        boolean hasRecordsElsewhere = members.find(target.broker().name())
-                .map(RosterEntry::formerName)
-                .filter(former -> !MissedChanges.read(members, former).isEmpty())
-                .isPresent();
-        if (hasRecordsElsewhere || target.missed().isEmpty() || target.missed().isIncomplete() || sources.isEmpty()) {
-            throw AdminException.needsOtherCommand(
-                    AdminException.Kind.REJECTED,
-                    target + " has missed a deletion or a change of rights, and "
-                            + (sources.isEmpty()
-                                    ? "no other broker group runs"
-                                    : "the name servers have no complete record of it")
-                            + "; start it with an empty directory, or keep its topics and messages with 'pharos broker add "
-                            + target + " --keep-data'");
+        boolean isKnown = !earlier.containsKey(NoteKeys.INCOMPLETE)
+                && (!earlier.keySet().stream().allMatch(NoteKeys.DRAINED::equals)
+                        || !new GroupNotes(members, broker.name())
+                                .read(NoteKeys.changed(broker.name()))
+                                .isEmpty());
+        String problem = sources.isEmpty() ? "no other broker group runs" : "the catalog does not have it";
+        if (isKnown && !sources.isEmpty()) {
+            Details details = members.client()
+                    .poller()
+                    .until(
+                            members.client().timeout(),
+                            () -> ClusterCatalog.sync(broker),
+                            now -> now.isCurrent() || now.equals(Details.NONE));
+            if (details.isCurrent()) {
+                return details;
+            }
+            problem = "it cannot fetch that from the other groups, for which it needs Pharos 1.3 and their credential";
         }
+        throw AdminException.needsOtherCommand(
+                AdminException.Kind.REJECTED,
+                broker + " lacks a deletion or a change of rights, and " + problem
+                        + "; start it with an empty directory, or keep its topics and messages with 'pharos broker add "
+                        + broker + " --keep-data'");
     }
 
     /** Security settings are in each broker's own file, so only those that change at run time can be copied. */
@@ -219,7 +229,7 @@ public final class CatchUp {
         return Stream.concat(changes().stream(), edits.creations().stream()).toList();
     }
 
-    /** The steps that can lose something and repeat no recorded command, so that the operator must agree to them. */
+    /** The steps that can lose something and repeat no command, so that the operator must agree to them. */
     public List<String> unconfirmed() {
         return edits.unconfirmed;
     }
@@ -246,25 +256,17 @@ public final class CatchUp {
         return edits.disputedSettings;
     }
 
-    /** Applies the plan. An outdated group gets its routes only once it is up to date. The failures are what the target has rejected. */
+    /** Applies the plan. A refused group gets its routes only once it is up to date. The failures are what the target has rejected. */
     public Partial<Copied> run() {
         BrokerClient broker = target.broker();
 
-        removals.forEach(removal -> execute(
-                members,
-                Step.of(() -> {
-                            removal.apply(broker);
-                            return removal.describe();
-                        })
-                        .verifiedBy(() -> removal.isDone(broker))));
+        if (repeatsRemovals) {
+            execute(members, Step.of(this::repeatRemovals));
+        }
         execute(
                 members,
-                Step.of(this::edit)
-                        .verifiedBy(() -> !copy.failures().isEmpty() || edits.areIn(Metadata.read(members, broker))));
+                Step.of(this::edit).verifiedBy(() -> !copy.failures().isEmpty() || edits.areIn(Metadata.read(broker))));
         if (copy.failures().isEmpty()) {
-            if (MissedChanges.read(members, name()).hasMoreThan(target.missed())) {
-                throw AdminException.rejected(name() + " has missed another change meanwhile; run the command again");
-            }
             Roster now = isRefused(members, name()) || flags.contains(Flag.ACCEPT_STORE)
                     ? Admission.admit(members, name())
                     : members;
@@ -280,6 +282,17 @@ public final class CatchUp {
                 (broker, same) -> step));
     }
 
+    private String repeatRemovals() {
+        broker().call(new RepeatRemovals());
+        Predicate<Details> isDone = now -> now.isCurrent() && now.removals().isEmpty();
+        Details last = members.client().poller().until(REMOVAL_TIMEOUT, () -> ClusterCatalog.sync(broker()), isDone);
+        if (!isDone.test(last)) {
+            throw AdminException.rejected(
+                    name() + " has not finished its deletions and purges; see its log, and run the command again");
+        }
+        return "";
+    }
+
     private String edit() {
         copy.copyUsers();
         if (flags.contains(Flag.EQUAL_USERS)
@@ -292,19 +305,22 @@ public final class CatchUp {
         }
         copy.copyTables(
                 List.copyOf(others.value().keySet()),
-                !flags.contains(Flag.ADD_ALL) || target.wasAway() || members.isOutdated(name()));
+                !flags.contains(Flag.ADD_ALL)
+                        || (target.isServing() && !Permissions.canWrite(broker().permission()))
+                        || members.isOutdated(name()));
         return "brought up to date";
     }
 
-    /** A group that is still drained keeps the record of that. A new store under a drained group's name must not inherit its fence. */
+    /** A new store under a drained group's name must not inherit its fence. */
     private String finish() {
-        // The records are for the earlier store, as long as that may return.
-        if (flags.contains(Flag.ACCEPT_STORE)
-                || members.find(name()).map(RosterEntry::lostStore).isEmpty()) {
-            target.missed().clearChanges();
+        GroupNotes notes = new GroupNotes(members, name());
+        if (isRefused(members, name())) {
+            notes.clearRemovals();
+            // It withholds a kept topic until it has learned of its admission.
+            var unused = ClusterCatalog.sync(broker());
         }
         if (!target.isServing() && Permissions.canWrite(target.broker().permission())) {
-            target.missed().clearDrained();
+            notes.clearDrained();
             new FenceAdmin(members.client()).liftDrainFence(name());
         }
         return "";

@@ -4,9 +4,9 @@ import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.quota.Quota;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +28,7 @@ record Comparison(
                 .collect(Collectors.toSet());
         return new Comparison(
                 Difference.find(
-                                Subject.Type.SETTING,
+                                CatalogKind.SETTING,
                                 target,
                                 sources,
                                 group -> group.config().values(),
@@ -37,26 +37,20 @@ record Comparison(
                         .filter(setting -> !setting.isMissing()
                                 && !setting.isSurplus()
                                 && ConfigAdmin.isClusterWide(setting.name()))
-                        .filter(setting -> target.missed().contains(setting.subject())
-                                || sources.stream()
-                                        .anyMatch(source ->
-                                                source.changedSettings().contains(setting.name())))
+                        .filter(setting -> sources.stream()
+                                .anyMatch(source -> source.changedSettings().contains(setting.name())))
                         .toList(),
-                Difference.find(Subject.Type.USER, target, sources, Metadata::users, Comparison::isSameUser).stream()
+                Difference.find(CatalogKind.USER, target, sources, Metadata::users, Comparison::isSameUser).stream()
                         .filter(user -> !credentials.contains(user.name()))
                         .toList(),
-                Difference.find(Subject.Type.QUOTA, target, sources, Metadata::quotas, Quota::equals),
-                Difference.find(Subject.Type.GROUP, target, sources, Metadata::groups, GroupConfig::equals),
-                Difference.find(Subject.Type.TOPIC, target, sources, Metadata::topics, TopicType::satisfies));
+                Difference.find(CatalogKind.QUOTA, target, sources, Metadata::quotas, Quota::equals),
+                Difference.find(CatalogKind.GROUP, target, sources, Metadata::groups, GroupConfig::equals),
+                Difference.find(CatalogKind.TOPIC, target, sources, Metadata::topics, TopicType::satisfies));
     }
 
     /** The overlap of a rotation ends a moment later on one broker than on another, so only its presence is compared. */
     private static boolean isSameUser(UserDetails one, UserDetails other) {
         return BrokerUsers.difference(one, other) == null
                 && (one.previousSecretUntil() == 0) == (other.previousSecretUntil() == 0);
-    }
-
-    Stream<Difference<?>> all() {
-        return Stream.of(settings, users, quotas, groups, topics).flatMap(List::stream);
     }
 }

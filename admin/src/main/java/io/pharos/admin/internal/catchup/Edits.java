@@ -1,10 +1,7 @@
 package io.pharos.admin.internal.catchup;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.MissedChanges;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -12,10 +9,9 @@ import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.quota.Quota;
-import io.pharos.protocol.internal.roster.Subject;
-import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,20 +20,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Decides which differences are repaired. Groups may differ on purpose, so the target loses a value only if it has missed a change of it:
- * by the name servers' records, or because the difference has arisen while it was drained and away.
- */
+/** Decides what the target gets. Groups may differ on purpose, so it loses no value but that of a user whose changes the catalog may lack. */
 final class Edits {
     final Map<String, String> settings = new TreeMap<>();
     final List<Difference<UserDetails>> users = new ArrayList<>();
     final List<Difference<Quota>> quotas = new ArrayList<>();
     final List<Difference<GroupConfig>> groups = new ArrayList<>();
     final Map<String, TopicConfig> newTopics = new TreeMap<>();
-    final Map<String, TopicConfig> changedTopics = new TreeMap<>();
 
     /** Users that differ, and are replaced only if they are still as the target's configuration has created them. */
     final List<Difference<UserDetails>> differingUsers = new ArrayList<>();
@@ -50,90 +43,57 @@ final class Edits {
     final List<String> withoutRetention = new ArrayList<>();
     final List<String> disputedSettings = new ArrayList<>();
 
-    /** The edits that can lose something, and that repeat no recorded command. */
+    /** The edits that can lose something. */
     final List<String> unconfirmed = new ArrayList<>();
 
     private final Metadata target;
-    private final boolean addsAll;
-    private final boolean distrustsUsers;
-    private final boolean wasAway;
-    private final Set<String> deliberate;
-    private final Set<String> excludedTopics;
+    private final Goal goal;
 
     /**
-     * Throws if the sources disagree on a user, or on a value that the target has missed.
+     * What the target is to get.
      *
-     * @param addsAll whether the target also gets what it has lacked before it left
-     * @param distrustsUsers whether its store is outdated, or replaces another one
+     * @param addsAll whether it gets all that it lacks
+     * @param adds selects what it gets otherwise
+     * @param replacesUser selects the users that it must have exactly as the sources do
      */
-    Edits(
-            Metadata target,
-            List<Metadata> sources,
+    record Goal(
             boolean addsAll,
-            boolean distrustsUsers,
-            List<String> excludedTopics) {
-        this.excludedTopics = Set.copyOf(excludedTopics);
+            Predicate<Difference<?>> adds,
+            Predicate<Difference<?>> replacesUser,
+            Set<String> excludedTopics) {}
+
+    /** Throws if the sources disagree on a user that the target is to get. */
+    Edits(Metadata target, List<Metadata> sources, Goal goal) {
         this.target = target;
-        this.addsAll = addsAll;
-        this.distrustsUsers = distrustsUsers;
-        wasAway = target.wasAway();
-        deliberate = target.missed()
-                .drained()
-                .map(MissedChanges.Drained::differences)
-                .orElse(Set.of());
+        this.goal = goal;
         Comparison comparison = Comparison.of(target, sources);
         comparison.settings().forEach(this::decideSetting);
         comparison.users().forEach(this::decideUser);
         sources.stream().findFirst().ifPresent(source -> decideHiddenSecrets(source, comparison));
         comparison.quotas().stream()
-                .filter(quota -> quota.isMissing() ? adds(quota) : replaces(quota))
-                .sorted(Comparator.comparing(
-                        quota -> (quota.isSurplus() ? requireNonNull(quota.own()) : quota.wanted()).subject()))
+                .filter(quota -> quota.isMissing() && adds(quota))
+                .sorted(Comparator.comparing(quota -> quota.wanted().subject()))
                 .forEach(quotas::add);
         comparison.groups().stream()
-                .filter(group -> group.isMissing() ? adds(group) : !group.isSurplus() && replaces(group))
+                .filter(group -> group.isMissing() && adds(group))
                 .forEach(groups::add);
         comparison.topics().stream().filter(topic -> !topic.isSurplus()).forEach(this::decideTopic);
     }
 
-    private boolean isRecorded(Difference<?> difference) {
-        return target.missed().contains(difference.subject());
-    }
-
-    private boolean isDeliberate(Difference<?> difference) {
-        return deliberate.contains(difference.subject().key());
-    }
-
-    /** An update of a topic reaches only the groups that have it, so its record is no reason to create it. */
     private boolean adds(Difference<?> difference) {
-        return addsAll
-                || ((wasAway || distrustsUsers) && !isDeliberate(difference))
-                || (isRecorded(difference) && difference.subject().type() != Subject.Type.TOPIC);
-    }
-
-    private boolean hasMissed(Difference<?> difference) {
-        return isRecorded(difference)
-                || ((wasAway || (distrustsUsers && difference.subject().type() == Subject.Type.USER))
-                        && !isDeliberate(difference));
-    }
-
-    private boolean replaces(Difference<?> difference) {
-        if (hasMissed(difference) && !difference.isAgreed()) {
-            throw disagreement(difference);
-        }
-        return hasMissed(difference);
+        return goal.addsAll || goal.adds.test(difference);
     }
 
     private AdminException disagreement(Difference<?> difference) {
         return AdminException.needsOtherCommand(
                 AdminException.Kind.REJECTED,
                 target + " was not changed, because the other broker groups disagree on " + difference.subject()
-                        + ", or have missed a change of it; repeat the command that last changed it, or choose the source with 'pharos broker copy-metadata FROM "
+                        + "; repeat the command that last changed it, or choose the source with 'pharos broker copy-metadata FROM "
                         + target + "'");
     }
 
     private void decideSetting(Difference<String> setting) {
-        if (!replaces(setting) && (!addsAll || target.changedSettings().contains(setting.name()))) {
+        if (!goal.addsAll || target.changedSettings().contains(setting.name())) {
             return;
         }
         if (!setting.isAgreed()) {
@@ -142,7 +102,6 @@ final class Edits {
         }
         settings.put(setting.name(), setting.wanted());
         if (setting.name().equals("fileReservedTime")
-                && !isRecorded(setting)
                 && target.isServing()
                 && AdminClient.decode(setting.source().name(), setting.wanted(), Long::valueOf)
                         < target.config().number(setting.name())) {
@@ -151,20 +110,15 @@ final class Edits {
     }
 
     private void decideUser(Difference<UserDetails> user) {
-        if (user.isMissing() ? adds(user) : hasMissed(user)) {
+        if (user.isMissing() ? adds(user) : goal.replacesUser.test(user)) {
             if (!user.isAgreed() || (user.isMissing() && !user.isEverywhere())) {
                 throw disagreement(user);
             }
             users.add(user);
-            // A record outlasts its change if nobody may delete it, and a group that has served since may have the user
-            // anew.
-            UserDetails own = user.own();
-            boolean mayBeNewer = isDeliberate(user)
-                    || (!distrustsUsers && own != null && own.user().isSuper());
-            if (user.isSurplus() && (!isRecorded(user) || mayBeNewer)) {
+            if (user.isSurplus()) {
                 unconfirmed.add("delete " + user.subject());
             }
-        } else if (addsAll && !user.isSurplus()) {
+        } else if (goal.addsAll && !user.isSurplus()) {
             differingUsers.add(user);
         }
     }
@@ -174,16 +128,13 @@ final class Edits {
         Set<String> decided = comparison.users().stream().map(Difference::name).collect(Collectors.toSet());
         source.users().forEach((name, other) -> {
             UserDetails own = target.users().get(name);
-            if (own != null && !decided.contains(name) && !BrokerUsers.haveComparableSecrets(own, other)) {
+            if (goal.addsAll
+                    && own != null
+                    && !decided.contains(name)
+                    && !BrokerUsers.haveComparableSecrets(own, other)) {
                 Difference<UserDetails> user =
-                        new Difference<>(Subject.Type.USER.of(name), own, Map.of(source.broker(), other), true, true);
-                if (isRecorded(user)
-                        && (distrustsUsers || addsAll)
-                        && !source.missed().contains(user.subject())) {
-                    users.add(user);
-                } else if (addsAll) {
-                    uncomparedUsers.add(user);
-                }
+                        new Difference<>(CatalogKind.USER, name, own, Map.of(source.broker(), other), true, true);
+                (goal.replacesUser.test(user) ? users : uncomparedUsers).add(user);
             }
         });
     }
@@ -199,48 +150,15 @@ final class Edits {
         }
         // An interrupted run leaves closed topics, which this one completes.
         if (own == null || TopicType.satisfies(own, wanted.withPermission(TopicExtension.CLOSED))) {
-            if (adds(topic) && topic.isEverywhere() && !excludedTopics.contains(topic.name())) {
+            if (adds(topic) && topic.isEverywhere() && !goal.excludedTopics.contains(topic.name())) {
                 newTopics.put(topic.name(), wanted);
-            } else if (addsAll
+            } else if (goal.addsAll
                     && ResourceNames.isUserTopic(topic.name(), target.broker().ref())) {
                 partialTopics.add(topic.name());
             }
-        } else if (hasMissed(topic) && TopicType.isBatched(own) == TopicType.isBatched(wanted)) {
-            changeTopic(topic, own, wanted);
         } else if (!TopicType.satisfies(own, wanted)) {
             differingTopics.add(topic.name());
         }
-    }
-
-    /** The number of queues may differ on purpose, and fewer read queues would hide messages that nobody has previewed. */
-    private void changeTopic(Difference<TopicConfig> topic, TopicConfig own, TopicConfig wanted) {
-        if (topic.others().values().stream()
-                        .map(other -> withQueues(other, 1, 1))
-                        .distinct()
-                        .count()
-                > 1) {
-            throw disagreement(topic);
-        }
-        TopicConfig queues = topic.isAgreed() && !isDeliberate(topic) ? wanted : own;
-        TopicConfig changed = withQueues(wanted, Math.max(own.readQueues(), queues.readQueues()), queues.writeQueues());
-        if (!TopicType.satisfies(own, changed)) {
-            changedTopics.put(topic.name(), changed);
-        }
-        if (!isRecorded(topic) && ReserveTime.hoursOf(own) != ReserveTime.hoursOf(changed)) {
-            unconfirmed.add("change the retention of " + topic.subject());
-        }
-    }
-
-    private static TopicConfig withQueues(TopicConfig topic, int read, int write) {
-        return new TopicConfig(
-                topic.name(),
-                read,
-                write,
-                topic.permission(),
-                topic.sysFlag(),
-                topic.order(),
-                topic.filterType(),
-                topic.attributes());
     }
 
     static List<String> created(List<? extends Difference<?>> differences) {
@@ -254,11 +172,9 @@ final class Edits {
     List<String> changes() {
         List<String> changes = new ArrayList<>();
         settings.forEach((key, value) -> changes.add("set " + key + "=" + value));
-        Stream.of(users, quotas, groups)
-                .<Difference<?>>flatMap(List::stream)
-                .filter(edit -> !edit.isMissing())
-                .forEach(edit -> changes.add((edit.isSurplus() ? "delete " : "update ") + edit.subject()));
-        changedTopics.keySet().forEach(topic -> changes.add("update topic " + topic));
+        users.stream()
+                .filter(user -> !user.isMissing())
+                .forEach(user -> changes.add((user.isSurplus() ? "delete " : "update ") + user.subject()));
         return changes;
     }
 
@@ -268,7 +184,7 @@ final class Edits {
                                 .<Difference<?>>flatMap(List::stream)
                                 .filter(Difference::isMissing)
                                 .map(Difference::subject),
-                        newTopics.keySet().stream().map(Subject.Type.TOPIC::of))
+                        newTopics.keySet().stream().map(CatalogKind.TOPIC::describe))
                 .map(subject -> "create " + subject)
                 .toList();
     }
@@ -293,7 +209,6 @@ final class Edits {
     }
 
     List<TopicConfig> topics() {
-        return Stream.concat(newTopics.values().stream(), changedTopics.values().stream())
-                .toList();
+        return List.copyOf(newTopics.values());
     }
 }

@@ -2,18 +2,14 @@ package io.pharos.admin.internal.catchup;
 
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.BrokerRuntime;
 import io.pharos.admin.internal.cluster.KeyValues;
-import io.pharos.admin.internal.cluster.MissedChanges;
-import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.quota.Quota;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
@@ -34,28 +30,21 @@ import java.util.stream.Stream;
  */
 record Metadata(
         BrokerClient broker,
-        MissedChanges missed,
         KeyValues config,
         Set<String> changedSettings,
         Map<String, UserDetails> users,
         Set<String> credentials,
         Map<String, Quota> quotas,
         Map<String, GroupConfig> groups,
-        Map<String, TopicConfig> topics,
-        String bootMillis) {
+        Map<String, TopicConfig> topics) {
 
-    static Metadata read(Roster members, BrokerClient broker) {
-        return read(broker, MissedChanges.read(members, broker.name()));
-    }
-
-    static Metadata read(BrokerClient broker, MissedChanges missed) {
+    static Metadata read(BrokerClient broker) {
         List<UserDetails> accounts = BrokerUsers.of(broker).list();
-        BrokerRuntime runtime = broker.runtime();
+
         return new Metadata(
                 broker,
-                missed,
                 broker.config(),
-                runtime.changedSettings(),
+                broker.runtime().changedSettings(),
                 byName(accounts.stream().filter(BrokerUsers::isUser), UserDetails::name),
                 BrokerUsers.superCredentials(accounts),
                 byName(
@@ -66,8 +55,7 @@ record Metadata(
                         GroupConfig::name),
                 byName(
                         broker.topics().values().stream().filter(topic -> isShared(topic.name(), broker)),
-                        TopicConfig::name),
-                Long.toString(runtime.bootMillis()));
+                        TopicConfig::name));
     }
 
     /** Only a broker can create the retry topic of a popped topic, which it does when it needs one. */
@@ -85,34 +73,18 @@ record Metadata(
         Map<String, GroupConfig> keptGroups = new TreeMap<>(groups);
         Map<String, TopicConfig> keptTopics = new TreeMap<>(topics);
         for (Removal removal : removals) {
-            removal.deletedTopics().forEach(keptTopics::remove);
-            if (removal.subject().type() == Subject.Type.DELETED_GROUP) {
-                keptGroups.remove(removal.subject().name());
+            if (removal.isGroup()) {
+                keptGroups.remove(removal.name());
+                List.of(Names.RETRY, Names.DEAD_LETTERS).forEach(prefix -> keptTopics.remove(prefix + removal.name()));
+            } else if (!removal.isPurge()) {
+                keptTopics.remove(removal.name());
             }
         }
-        return new Metadata(
-                broker,
-                missed,
-                config,
-                changedSettings,
-                users,
-                credentials,
-                quotas,
-                keptGroups,
-                keptTopics,
-                bootMillis);
+        return new Metadata(broker, config, changedSettings, users, credentials, quotas, keptGroups, keptTopics);
     }
 
     boolean isServing() {
         return TopicExtension.isServing(broker, topics);
-    }
-
-    /** Whether it is drained, and its master has restarted since. Only then can it have missed a change that no tool has recorded. */
-    boolean wasAway() {
-        return !Permissions.canWrite((int) config.number(BrokerClient.PERMISSION_KEY))
-                && missed.drained()
-                        .filter(drained -> !drained.bootMillis().equals(bootMillis))
-                        .isPresent();
     }
 
     @Override

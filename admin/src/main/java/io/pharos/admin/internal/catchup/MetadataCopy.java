@@ -1,7 +1,5 @@
 package io.pharos.admin.internal.catchup;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
@@ -11,15 +9,10 @@ import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.TopicExtension;
-import io.pharos.protocol.broker.CreateGroup;
-import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.UserDetails;
-import io.pharos.protocol.internal.message.TopicType;
-import io.pharos.protocol.internal.quota.DeleteQuota;
-import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -41,7 +34,6 @@ final class MetadataCopy {
     /** A broker rewrites its whole table for each request. */
     private static final int BATCH = 500;
 
-    private final Metadata before;
     private final BrokerClient target;
     private final Edits edits;
     private final List<Outcome> failures = new ArrayList<>();
@@ -49,10 +41,10 @@ final class MetadataCopy {
     private final List<String> replacedUsers = new ArrayList<>();
     private final Map<BrokerClient, Map<String, UserDetails>> exports = new HashMap<>();
 
-    MetadataCopy(Metadata before, Edits edits) {
-        this.before = before;
+    MetadataCopy(BrokerClient target, Edits edits) {
+
         this.edits = edits;
-        target = before.broker();
+        this.target = target;
         edits.differingUsers.forEach(user -> differingUsers.add(user.name()));
     }
 
@@ -124,22 +116,9 @@ final class MetadataCopy {
     void copyTables(List<BrokerClient> others, boolean isReturning) {
         // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
         Map<String, GroupConfig> groups = new TreeMap<>();
-        for (Difference<GroupConfig> group : edits.groups) {
-            GroupConfig own = group.own();
-            if (own == null) {
-                groups.put(group.name(), group.wanted());
-            } else {
-                target.call(new CreateGroup(group.wanted()
-                        .withAttributes(
-                                attributeEdits(own.attributes(), group.wanted().attributes()))));
-            }
-        }
+        edits.groups.forEach(group -> groups.put(group.name(), group.wanted()));
         createAll(groups, target::putGroups, target::putGroup);
-        edits.changedTopics.forEach((name, topic) -> target.call(new CreateTopic(
-                topic.withAttributes(
-                        attributeEdits(requireNonNull(before.topics().get(name)).attributes(), topic.attributes())),
-                ResourceNames.TEMPLATE_TOPIC,
-                null)));
+
         // Topics stay closed to clients until the groups have offsets in them.
         Map<String, TopicConfig> topics = new TreeMap<>(edits.newTopics);
         Map<String, TopicConfig> closed = new TreeMap<>(topics);
@@ -164,27 +143,13 @@ final class MetadataCopy {
         createAll(topics, target::putTopics, target::putTopic);
     }
 
-    private static Map<String, String> attributeEdits(Map<String, String> own, Map<String, String> wanted) {
-        Map<String, String> changes = BrokerClient.attributeEdits(own, wanted);
-        changes.remove("-" + TopicType.ATTRIBUTE);
-        return changes;
-    }
-
     private void copyQuotas() {
         if (!edits.quotas.isEmpty() && QuotaAdmin.read(target).isEmpty()) {
             edits.quotas.forEach(
                     quota -> failures.add(QuotaAdmin.unsupported(target).on(quota.name())));
             return;
         }
-        for (Difference<Quota> quota : edits.quotas) {
-            Quota own = quota.own();
-            if (own != null) {
-                target.call(new DeleteQuota(own.subject(), Set.of()));
-            }
-            if (!quota.isSurplus()) {
-                target.call(new SetQuota(quota.wanted()));
-            }
-        }
+        edits.quotas.forEach(quota -> target.call(new SetQuota(quota.wanted())));
     }
 
     private <T> List<String> createAll(Map<String, T> configs, Consumer<List<T>> createBatch, Consumer<T> createOne) {

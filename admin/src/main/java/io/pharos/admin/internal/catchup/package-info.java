@@ -1,9 +1,6 @@
 /**
- * Brings a broker group that joins or returns up to date with the others.
- *
- * <p>The values come from the other brokers, because {@code mqadmin} writes there. The name servers keep only which
- * subjects a group has missed ({@code MissedChanges}). That tells an old value from a deliberate one, and a recreated
- * topic from the deleted one. An outdated group is changed at its own address, and admitted afterwards.
+ * What only an operator brings to a broker group that joins or returns: its topics, whatever is older than the catalog, and the removal of
+ * messages. The values come from the other brokers. A group that the name servers refuse is changed at its own address, and admitted afterwards.
  */
 @NullMarked
 package io.pharos.admin.internal.catchup;

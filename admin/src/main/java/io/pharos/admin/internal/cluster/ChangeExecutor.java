@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a {@link ChangePlan}. It checks the members and their protection, makes the change, reads the effect back from each
- * broker and name server, and records which broker groups have missed it.
+ * broker and name server, and names the broker groups that are down.
  */
 public final class ChangeExecutor {
     private final ChangePlan plan;
@@ -51,11 +51,17 @@ public final class ChangeExecutor {
     private static List<Outcome> run(ChangePlan plan, ClusterCatalog catalog) {
         Survey<?> survey = requireNonNull(plan.survey());
         check(plan.kind(), catalog.withoutAbsent(survey));
-        AbsentGroups absent = new AbsentGroups(catalog.millis().map(plan::at).orElse(plan), survey);
-        absent.beforeChange();
+        ReturnGuard guard = new ReturnGuard(plan, catalog);
+        guard.beforeChange();
         List<Outcome> outcomes = new ChangeExecutor(plan, catalog).applyPhases();
-        outcomes.addAll(survey.failures());
-        return catalog.report(absent.afterChange(outcomes));
+        List<Outcome> down = survey.members().failures(survey.scope());
+        survey.failures()
+                .forEach(failure -> outcomes.add(
+                        down.contains(failure)
+                                ? new Outcome(
+                                        failure.target(), false, failure.detail() + "; then run this command again")
+                                : failure));
+        return catalog.report(guard.afterChange(outcomes));
     }
 
     /** As {@link #run}, but throws unless every step has succeeded. */

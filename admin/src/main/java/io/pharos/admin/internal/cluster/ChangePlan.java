@@ -4,10 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.internal.catalog.ChangeTag;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param survey from which it was made; null if it concerns only the servers that it names
  * @param phases the steps by broker group or address. A phase runs in parallel, and only if the previous one has succeeded
- * @param missed what to record for the broker groups that miss the change, with its time in epoch milliseconds
  * @param shared null unless the brokers record the change in their catalogs
  */
 public record ChangePlan(
@@ -29,14 +26,14 @@ public record ChangePlan(
         Kind kind,
         @Nullable Survey<?> survey,
         List<Map<String, Step>> phases,
-        Map<Subject, Long> missed,
+
         @Nullable Sharing shared) {
 
     /** Decides what a broker group that is down means for the change, unless it catches up by the catalog. */
     public enum Kind {
         /** Applied wherever it can be. A member that misses it is a failure. */
         ADDITIVE,
-        /** The same for a change that may take a right away. A retired group that misses it becomes outdated. */
+        /** The same for a change that may take a right away. See {@link ReturnGuard} for the groups that are away. */
         REVOKING,
         /** Removes or skips messages, so it starts only if every member can make it. */
         DESTRUCTIVE
@@ -46,12 +43,12 @@ public record ChangePlan(
     public static <T> ChangePlan of(Kind kind, Survey<T> survey, BiFunction<BrokerClient, T, Step> step) {
         Map<String, Step> steps = new LinkedHashMap<>();
         survey.value().forEach((broker, value) -> steps.put(broker.name(), step.apply(broker, value)));
-        return new ChangePlan(survey.members().client(), kind, survey, List.of(steps), Map.of(), null);
+        return new ChangePlan(survey.members().client(), kind, survey, List.of(steps), null);
     }
 
     /** One step for each of some servers. */
     public static ChangePlan onServers(AdminClient client, Collection<String> servers, Function<String, Step> step) {
-        return new ChangePlan(client, Kind.ADDITIVE, null, List.of(), Map.of(), null).then(servers, step);
+        return new ChangePlan(client, Kind.ADDITIVE, null, List.of(), null).then(servers, step);
     }
 
     /** One step for each name server. */
@@ -68,7 +65,6 @@ public record ChangePlan(
                 kind,
                 survey,
                 Stream.concat(phases.stream(), Stream.of(steps)).toList(),
-                missed,
                 shared);
     }
 
@@ -89,33 +85,10 @@ public record ChangePlan(
                                 .noneMatch(topic -> new TopicRoutes(client).listsIn(address, cluster, topic))));
     }
 
-    /** Names what the plan changes, so that a group that misses it can be brought up to date. A creation needs no record. */
-    public ChangePlan changing(Subject subject) {
-        return changing(subject, client.clock().wallMillis());
-    }
-
-    /** The same with another time than now. */
-    public ChangePlan changing(Subject subject, long millis) {
-        Map<Subject, Long> all = new HashMap<>(missed);
-        all.put(subject, millis);
-        return new ChangePlan(client, kind, survey, phases, all, shared);
-    }
-
     /** Lets every group of the cluster get the change, also one that is down. A change of named brokers stays local. */
     public ChangePlan sharing(@Nullable Sharing how) {
         boolean isLocal = how == null
                 || (!requireNonNull(survey).scope().brokers().isEmpty() && how.mode() != ChangeTag.Mode.EXCLUDE);
-        return isLocal ? this : new ChangePlan(client, kind, survey, phases, missed, how);
-    }
-
-    /** With one time for all that it changes. */
-    ChangePlan at(long millis) {
-        Map<Subject, Long> all = new HashMap<>(missed);
-        all.replaceAll((subject, old) -> millis);
-        return new ChangePlan(client, kind, survey, phases, all, shared);
-    }
-
-    boolean removesMessages() {
-        return missed.keySet().stream().anyMatch(Subject::isRemoval);
+        return isLocal ? this : new ChangePlan(client, kind, survey, phases, how);
     }
 }

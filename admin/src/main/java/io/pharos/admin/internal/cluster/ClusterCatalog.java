@@ -2,6 +2,7 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.frame.Command;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,11 +40,15 @@ public final class ClusterCatalog {
 
     private final String id;
     private final long stamp;
+    private final @Nullable String obstacle;
     private volatile boolean hasRecorded;
-    private volatile boolean hasUnrecorded;
+    private final AtomicInteger unrecorded = new AtomicInteger();
+
     private volatile boolean leavesOutAbsent;
 
-    private ClusterCatalog(Survey<?> survey, Map<BrokerClient, GetCatalogStatus.Status> masters) {
+    private ClusterCatalog(
+            Survey<?> survey, Map<BrokerClient, GetCatalogStatus.Status> masters, @Nullable String obstacle) {
+        this.obstacle = obstacle;
         this.survey = survey;
         this.masters = masters;
         members = survey.members();
@@ -60,7 +66,7 @@ public final class ClusterCatalog {
     }
 
     static ClusterCatalog inactive(Survey<?> survey) {
-        return new ClusterCatalog(survey, Map.of());
+        return new ClusterCatalog(survey, Map.of(), null);
     }
 
     /** Queries the masters in the survey's scope. A cluster that never had a second group needs no catalog. */
@@ -76,10 +82,21 @@ public final class ClusterCatalog {
                                 .noneMatch(failure -> failure.target().equals(broker.name())))
                 .toList();
         List<String> names = running.stream().map(BrokerClient::name).toList();
-        Map<BrokerClient, GetCatalogStatus.Status> statuses = statuses(members, running, false);
-        if (statuses.size() < running.size()
-                || !statuses.values().stream().allMatch(GetCatalogStatus.Status::enabled)) {
-            return inactive(survey);
+        Partial<Map<BrokerClient, GetCatalogStatus.Status>> responses = query(members, running, false);
+        Map<BrokerClient, GetCatalogStatus.Status> statuses = responses.value();
+        Optional<String> unable = Stream.concat(
+                        responses.failures().stream()
+                                .map(failure -> failure.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+                                        ? failure.target() + " runs Apache RocketMQ or Pharos before 1.3"
+                                        : failure.detail()),
+                        statuses.entrySet().stream()
+                                .filter(status -> !status.getValue().enabled())
+                                .map(
+                                        status -> status.getKey().name()
+                                                + " has a replica before Pharos 1.3, or authenticates without innerClientAuthenticationCredentials"))
+                .findFirst();
+        if (unable.isPresent()) {
+            return new ClusterCatalog(survey, Map.of(), unable.get());
         }
         if (running.size() > 1
                 && (!areEqual(statuses)
@@ -91,10 +108,21 @@ public final class ClusterCatalog {
                 .map(GetCatalogStatus.Status::ids)
                 .filter(each -> !each.isEmpty())
                 .toList();
-        return followersIn(statuses).containsAll(names)
-                        && ids.stream().noneMatch(each -> Collections.disjoint(each, ids.get(0)))
-                ? new ClusterCatalog(survey, statuses)
-                : inactive(survey);
+        boolean isActive = followersIn(statuses).containsAll(names)
+                && ids.stream().noneMatch(each -> Collections.disjoint(each, ids.get(0)));
+        String obstacle = statuses.entrySet().stream()
+                .flatMap(status -> status.getValue().obstacles().stream()
+                        .filter(each -> names.contains(each.group()))
+                        .map(each ->
+                                status.getKey().name() + " cannot fetch from " + each.group() + ": " + each.reason()))
+                .findFirst()
+                .orElse(isActive ? null : "the masters have not reached each other; check the network between them");
+        return new ClusterCatalog(survey, isActive ? statuses : Map.of(), obstacle);
+    }
+
+    /** Why the catalog is not active for all running groups; empty if it is, or if the cluster needs none. */
+    public Optional<String> obstacle() {
+        return Optional.ofNullable(obstacle);
     }
 
     /** The failures of a survey, without those of the groups that are down and will catch up. */
@@ -104,23 +132,32 @@ public final class ClusterCatalog {
                 : of(survey).withoutAbsent(survey).failures();
     }
 
-    /** Lets a broker catch up, and returns the topics that an operator has placed only on other groups. */
-    public static List<String> sync(BrokerClient broker) {
+    /** Lets a broker catch up, and returns what only an operator brings to it. */
+    public static GetCatalogStatus.Details sync(BrokerClient broker) {
+        AdminClient client = broker.client();
+        return client.poller().until(client.timeout(), () -> syncOnce(broker), details -> !details.isBusy());
+    }
+
+    private static GetCatalogStatus.Details syncOnce(BrokerClient broker) {
         return AdminClient.attempt(
                         broker,
                         same -> broker.read(new GetCatalogStatus(true, true), GetCatalogStatus.Status::decode)
-                                .excludedTopics())
+                                .details())
                 .value()
-                .orElse(List.of());
+                .orElse(GetCatalogStatus.Details.NONE);
     }
 
     private static Map<BrokerClient, GetCatalogStatus.Status> statuses(
             Roster members, Collection<BrokerClient> brokers, boolean sync) {
+        return query(members, brokers, sync).value();
+    }
+
+    private static Partial<Map<BrokerClient, GetCatalogStatus.Status>> query(
+            Roster members, Collection<BrokerClient> brokers, boolean sync) {
         return members.client()
                 .gather(
                         brokers,
-                        broker -> broker.read(new GetCatalogStatus(sync, false), GetCatalogStatus.Status::decode))
-                .value();
+                        broker -> broker.read(new GetCatalogStatus(sync, false), GetCatalogStatus.Status::decode));
     }
 
     private static boolean areEqual(Map<BrokerClient, GetCatalogStatus.Status> statuses) {
@@ -137,14 +174,24 @@ public final class ClusterCatalog {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The time of the change by the brokers' clocks; empty unless the catalog is active. */
-    Optional<Long> millis() {
-        return masters.isEmpty() ? Optional.empty() : Optional.of(ChangeTag.millisOf(stamp));
+    /** The time of the change by the brokers' clocks. */
+    long millis() {
+        return ChangeTag.millisOf(stamp);
+    }
+
+    /** Whether a group will fetch what the brokers record. */
+    boolean reaches(String group) {
+        return followersIn(masters).contains(group);
+    }
+
+    /** How many of the command's changes the brokers have made without recording them. */
+    int unrecorded() {
+        return unrecorded.get();
     }
 
     /** The members that are down, and that will apply everything that the command has changed so far. */
     public List<String> absent() {
-        Set<String> followers = hasUnrecorded ? Set.of() : followersIn(masters);
+        Set<String> followers = unrecorded() > 0 ? Set.of() : followersIn(masters);
         return members.missing(survey.reach()).stream()
                 .map(RosterEntry::name)
                 .filter(followers::contains)
@@ -162,11 +209,14 @@ public final class ClusterCatalog {
     /** Runs one broker's step, so that the broker records the requests that the step sends on this thread. */
     String record(@Nullable Sharing sharing, Supplier<String> step) {
         if (sharing == null || masters.isEmpty()) {
-            hasUnrecorded = true;
+            unrecorded.incrementAndGet();
             return step.get();
         }
         ChangeTag tag =
                 new ChangeTag(stamp, id, sharing.mode(), sharing.fields(), groupsFor(sharing), !absent().isEmpty());
+        if (tag.mode() == ChangeTag.Mode.PURGE && tag.groups().isEmpty()) {
+            return step.get();
+        }
         return members.client()
                 .intercepting(
                         (request, send) -> {
@@ -181,7 +231,7 @@ public final class ClusterCatalog {
                             if (response.ext().get(ChangeTag.FIELD) != null) {
                                 hasRecorded = true;
                             } else if (response.code() == ResponseCode.SUCCESS) {
-                                hasUnrecorded = true;
+                                unrecorded.incrementAndGet();
                             }
                             return response;
                         },
@@ -217,11 +267,14 @@ public final class ClusterCatalog {
 
     /** A lane is closed before its deletion, and that must not apply to the next group of its name. */
     private static boolean isPreparation(Request request, Sharing sharing) {
-        return request instanceof CreateGroup && sharing.equals(Sharing.of(CatalogKind.GROUP));
+        return request instanceof CreateGroup && sharing.mode() == ChangeTag.Mode.UPDATE && sharing.fields() == null;
     }
 
-    /** A retired group gets deletions, but no new topics. */
+    /** A retired group gets deletions, but no new topics. A purge is recorded only for the groups that are away. */
     private List<String> groupsFor(Sharing sharing) {
+        if (sharing.mode() == ChangeTag.Mode.PURGE) {
+            return members.absent(survey.reach()).map(RosterEntry::name).toList();
+        }
         Set<String> groups = followersIn(masters);
 
         groups.removeAll(sharing.without());

@@ -7,7 +7,6 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.namesrv.GetNamesrvConfig;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import java.util.ArrayList;
@@ -65,9 +64,6 @@ public final class ConfigAdmin {
                     setNameServersOnSlaves(broker, changes);
                     return verify(changes, before, broker.config()) + unreplicated(broker);
                 }));
-        for (String key : changes.keySet()) {
-            plan = plan.changing(Subject.Type.SETTING.of(key));
-        }
         return ChangeExecutor.run(
                 changes.keySet().stream().allMatch(ConfigAdmin::isClusterWide)
                         ? plan.sharing(Sharing.of(CatalogKind.SETTING).setting(changes.keySet()))

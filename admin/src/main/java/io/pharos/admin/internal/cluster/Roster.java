@@ -217,7 +217,7 @@ public record Roster(
         return groups.containsKey(name) && !isMember(name);
     }
 
-    /** Whether a retired group has missed a change that takes rights or data away, so that the name servers refuse its store. */
+    /** Whether the name servers refuse the store of a retired group until its undrain. */
     public boolean isOutdated(String name) {
         return find(name).filter(group -> group.state() == State.OUTDATED).isPresent();
     }
@@ -311,11 +311,11 @@ public record Roster(
         return "start its brokers, or go on without it: 'pharos broker remove " + missing + "'";
     }
 
-    /** Takes a member that is down off the roster. Returns whether it has missed a change, so that it is outdated. */
+    /** Takes a member that is down off the roster. Returns whether the name servers refuse it until its undrain. */
     public boolean remove(String name) {
         boolean isOutdated = find(name).filter(RosterEntry::missedChange).isPresent();
         if (!isOutdated) {
-            MissedChanges.read(this, name).clearRemovals();
+            new GroupNotes(this, name).clearRemovals();
         }
         set(name, isOutdated ? State.OUTDATED : State.RETIRED);
         return isOutdated;

@@ -17,20 +17,22 @@ import org.jspecify.annotations.Nullable;
  * @param kinds the requests of other kinds only prepare one broker for the change
  * @param fields see {@link ChangeTag}
  * @param without the running groups that must get the subject only from the command itself
+ * @param subject the name that a group which was away must not serve before it has the change; null for none
  */
 public record Sharing(
         Set<CatalogKind> kinds,
         ChangeTag.Mode mode,
         @Nullable List<String> fields,
-        Set<String> without) {
+        Set<String> without,
+        @Nullable String subject) {
     /** An update or a deletion, wherever the subject exists. */
     public static Sharing of(CatalogKind... kinds) {
-        return new Sharing(Set.of(kinds), ChangeTag.Mode.UPDATE, null, Set.of());
+        return new Sharing(Set.of(kinds), ChangeTag.Mode.UPDATE, null, Set.of(), null);
     }
 
     /** The change of one attribute of a consumer group. */
-    public static Sharing ofGroupAttribute(String name) {
-        return of(CatalogKind.GROUP).setting(List.of(ChangeTag.ATTRIBUTE + name));
+    public static Sharing ofGroupAttribute(String group, String name) {
+        return of(CatalogKind.GROUP).about(group).setting(List.of(ChangeTag.ATTRIBUTE + name));
     }
 
     /**
@@ -52,14 +54,19 @@ public record Sharing(
                 Set.of(CatalogKind.TOPIC),
                 isNew ? ChangeTag.Mode.CREATE : ChangeTag.Mode.ENSURE,
                 isNew ? null : List.of(),
-                without);
+                without,
+                null);
+    }
+
+    public Sharing about(String name) {
+        return new Sharing(kinds, mode, fields, without, name);
     }
 
     public Sharing in(ChangeTag.Mode other) {
-        return new Sharing(kinds, other, fields, without);
+        return new Sharing(kinds, other, fields, without, subject);
     }
 
     public Sharing setting(Collection<String> names) {
-        return new Sharing(kinds, mode, List.copyOf(names), without);
+        return new Sharing(kinds, mode, List.copyOf(names), without, subject);
     }
 }

@@ -5,15 +5,12 @@ import io.pharos.admin.internal.cluster.AccessSettings;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
-import io.pharos.admin.internal.cluster.MissedChanges;
-import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.KvTable;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,7 +30,7 @@ final class AccessChecks {
     private AccessChecks() {}
 
     /** {@code brokers} are the groups that have a master which responds. */
-    static Partial<List<Finding>> examine(AdminClient client, Roster roster, Collection<BrokerClient> brokers) {
+    static Partial<List<Finding>> examine(AdminClient client, Collection<BrokerClient> brokers) {
         List<Finding> findings = new ArrayList<>();
         Map<String, String> modes = new TreeMap<>();
         List<String> replicas = brokers.stream()
@@ -73,8 +70,7 @@ final class AccessChecks {
                 .values()
                 .forEach(cluster -> cluster.stream()
                         .skip(1)
-                        .forEach(other ->
-                                compare(roster, cluster.get(0), other, users).ifPresent(findings::add)));
+                        .forEach(other -> compare(cluster.get(0), other, users).ifPresent(findings::add)));
         return new Partial<>(findings, listed.failures());
     }
 
@@ -145,7 +141,7 @@ final class AccessChecks {
     }
 
     private static Optional<Finding> compare(
-            Roster roster, BrokerClient first, BrokerClient other, Map<BrokerClient, List<UserDetails>> users) {
+            BrokerClient first, BrokerClient other, Map<BrokerClient, List<UserDetails>> users) {
         Map<String, UserDetails> expected = byName(Objects.requireNonNull(users.get(first)));
         Map<String, UserDetails> actual = byName(Objects.requireNonNull(users.get(other)));
         // Apache RocketMQ lists the servers' credential as a user, and no command copies it.
@@ -178,29 +174,12 @@ final class AccessChecks {
                 "its users differ from those of " + first.name() + ": " + Examples.of(differences, MAX_EXAMPLES),
                 inFiles
                         ? "give all brokers aclEnable=true and the same ACL 1.0 files; no command copies their accounts"
-                        : isFirstComplete
-                                ? remedy(roster, first, other, expected.keySet())
-                                : remedy(roster, other, first, actual.keySet())));
+                        : isFirstComplete ? remedy(first, other) : remedy(other, first)));
     }
 
-    /** A copy from a group that has missed a change of users would bring deleted ones back everywhere. */
-    private static String remedy(
-            Roster roster, BrokerClient source, BrokerClient target, Collection<String> usersOfSource) {
-        AdminClient client = source.client();
-        boolean isStale =
-                client
-                        .gather(List.of(source.name()), name -> MissedChanges.read(roster, name))
-                        .value()
-                        .values()
-                        .stream()
-                        .anyMatch(missed -> usersOfSource.stream()
-                                .map(Subject.Type.USER::of)
-                                .anyMatch(missed::contains));
-        return "repeat the last 'pharos user' or 'pharos acl' command, or "
-                + (isStale
-                        ? "bring " + source + " up to date with 'pharos broker add " + source + "'"
-                        : "copy users that are missing, and were not deleted, with 'pharos broker copy-metadata "
-                                + source + " " + target + "'");
+    private static String remedy(BrokerClient source, BrokerClient target) {
+        return "repeat the last 'pharos user' or 'pharos acl' command, or copy users that are missing, and were not deleted, with 'pharos broker copy-metadata "
+                + source + " " + target + "'";
     }
 
     private static Map<String, UserDetails> byName(List<UserDetails> users) {

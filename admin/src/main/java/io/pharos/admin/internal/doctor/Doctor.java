@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.BrokerRuntime;
+import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
@@ -13,6 +14,8 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Report;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.order.SlotProblem;
@@ -22,6 +25,7 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.replication.LimitWarning;
 import io.pharos.protocol.namesrv.GetAllTopicList;
+import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.protocol.route.TopicList;
 import java.util.ArrayList;
@@ -30,8 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +56,23 @@ public final class Doctor {
 
     public List<Finding> examine() {
         return examine(ClusterSnapshot.read(client));
+    }
+
+    /** For each cluster with several running groups and no active catalog, a sentence that says why. That is no fault. */
+    public List<String> notes(Roster roster) {
+        return roster.registrations().values().stream()
+                .collect(Collectors.groupingBy(BrokerData::cluster, TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .filter(cluster -> cluster.getValue() > 1)
+                .flatMap(cluster ->
+                        ClusterCatalog.of(Survey.of(roster, new Scope(cluster.getKey(), List.of()), BrokerClient::ref))
+                                .obstacle()
+                                .map(reason -> "The catalog of " + cluster.getKey()
+                                        + " is not active for all broker groups, so a change can fail while one is down: "
+                                        + reason)
+                                .stream())
+                .toList();
     }
 
     public List<Finding> examine(ClusterSnapshot cluster) {
@@ -95,7 +118,7 @@ public final class Doctor {
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(responding, broker -> examineMaster(broker, requireNonNull(masters.get(broker))));
         examined.value().values().forEach(findings::addAll);
-        Partial<List<Finding>> access = AccessChecks.examine(client, cluster.roster(), responding);
+        Partial<List<Finding>> access = AccessChecks.examine(client, responding);
         findings.addAll(access.value());
         findings.addAll(examineReplication(cluster));
         findings.addAll(NetworkChecks.examine(cluster));
@@ -112,7 +135,7 @@ public final class Doctor {
         return findings.stream().distinct().toList();
     }
 
-    /** A group that is refused as outdated has a finding of its own. */
+    /** A group that is refused until its undrain has a finding of its own. */
     private List<Finding> examineReplication(ClusterSnapshot cluster) {
         return ReplicationChecks.examine(
                 cluster.members().stream()

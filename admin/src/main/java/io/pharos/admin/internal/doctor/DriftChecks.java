@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds broker groups that have missed changes, and run-time settings on which groups differ. */
+/** Finds broker groups that are behind or wait for their undrain, and run-time settings on which groups differ. */
 final class DriftChecks {
     private static final int MAX_STEPS = 10;
 
@@ -40,38 +40,16 @@ final class DriftChecks {
                         master.name(),
                         "is behind the cluster: " + report.behind(),
                         "remove that cause, or change the same thing again; the group then catches up by itself"));
+            } else if (!roster.isOutdated(master.name())
+                    && roster.refused().stream()
+                            .anyMatch(broker -> broker.name().equals(master.name()))) {
+                findings.add(new Finding(
+                        Finding.Check.DRIFT,
+                        master.name(),
+                        "is refused by a name server that has missed its return",
+                        remedy(master.name(), false)));
             }
         });
-        // Other checks report a broker that cannot be read, and groups that disagree.
-        roster.client()
-                .gather(
-                        masters.keySet().stream()
-                                .filter(master -> !roster.isOutdated(master.name())
-                                        && requireNonNull(masters.get(master)).behind() == null)
-                                .toList(),
-                        master -> CatchUp.ofMissed(roster, master)
-                                .map(CatchUp::steps)
-                                .orElse(List.of()))
-                .value()
-                .forEach((master, steps) -> {
-                    if (!steps.isEmpty()) {
-                        findings.add(new Finding(
-                                Finding.Check.DRIFT,
-                                master.name(),
-                                "has missed changes: " + Examples.of(steps, MAX_STEPS),
-                                remedy(
-                                        master.name(),
-                                        !Permissions.canWrite(requireNonNull(masters.get(master))
-                                                .permission()))));
-                    } else if (roster.refused().stream()
-                            .anyMatch(broker -> broker.name().equals(master.name()))) {
-                        findings.add(new Finding(
-                                Finding.Check.DRIFT,
-                                master.name(),
-                                "is refused by a name server that has missed its return",
-                                remedy(master.name(), false)));
-                    }
-                });
         Set<String> behind = findings.stream().map(Finding::subject).collect(Collectors.toSet());
         masters.keySet().stream()
                 .filter(master -> !behind.contains(master.name()))
@@ -83,14 +61,14 @@ final class DriftChecks {
         return findings;
     }
 
-    /** Whether a group runs with its outdated store. Empty replicas are admitted, and only lack a master. */
+    /** Whether a group runs with a store that waits for its undrain. Empty replicas are admitted, and only lack a master. */
     static boolean isRefused(Roster roster, BrokerGroup group) {
         return roster.isOutdated(group.name()) && (group.hasMaster() || !group.hasRegisteredReplica());
     }
 
     private static Finding outdated(Roster roster, BrokerGroup group) {
         String name = group.name();
-        String problem = "is running, but has missed changes since it was drained or removed"
+        String problem = "is running, but lacks changes from after its drain or removal"
                 + (group.hasMaster() ? "" : ", so the name servers refuse it");
         try {
             BrokerClient master = Admission.target(roster, name);

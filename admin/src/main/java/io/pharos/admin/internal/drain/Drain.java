@@ -2,11 +2,10 @@ package io.pharos.admin.internal.drain;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
-import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.GroupNotes;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
@@ -109,7 +108,7 @@ public final class Drain {
     public DrainStatus run(Duration deadline, Consumer<DrainStatus> progress) throws InterruptedException {
         members().requireConfirmed(List.of(broker));
         requireAllowed(DrainPlan.checkForGood(broker));
-        boolean isRepeated = !Permissions.canWrite(broker.permission());
+
         DrainStatus status = poll(this::stepAndRecord, last -> last.safeToStop() || isUndone, deadline, progress);
         if (isUndone) {
             // The last step may have overlapped with the undo.
@@ -119,7 +118,7 @@ public final class Drain {
         }
         if (status.safeToStop()) {
             new KeyMoves(broker.client()).drained(broker.name());
-            retire(isRepeated);
+            retire();
         }
         return status;
     }
@@ -147,14 +146,12 @@ public final class Drain {
         return status;
     }
 
-    /** Without the record, which needs the right to list users, a return repeats only the changes that commands have recorded. */
-    private void retire(boolean isRepeated) {
+    private void retire() {
         Roster members = members();
-        var unused = AdminClient.attempt(broker, drained -> {
-            if (drained.runtime().supportsDrain()) {
-                CatchUp.recordDrain(members, drained, isRepeated);
-            }
-            return drained;
+        // Those are left over from an earlier absence, and the caller may lack the right to delete them.
+        var unused = AdminClient.attempt(broker.name(), name -> {
+            new GroupNotes(members, name).clearRemovals();
+            return name;
         });
         members.set(broker.name(), RosterEntry.State.RETIRED);
     }

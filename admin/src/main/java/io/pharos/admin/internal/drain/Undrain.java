@@ -3,7 +3,7 @@ package io.pharos.admin.internal.drain;
 import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.MissedChanges;
+import io.pharos.admin.internal.cluster.GroupNotes;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.order.KeyMoves;
@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The plan to undo a drain: the group gets what it has missed, and then accepts writes. */
+/** The plan to undo a drain: the group gets what the catalog has left to its operator, and then accepts writes. */
 public record Undrain(Roster members, BrokerClient broker, Optional<CatchUp> catchUp) {
     private static final int MAX_STEPS = 20;
 
     /** Changes nothing. */
     public static Undrain plan(Roster members, String nameOrAddress) {
         BrokerClient broker = Admission.target(members, nameOrAddress);
-        return new Undrain(members, broker, CatchUp.ofMissed(members, broker));
+        return new Undrain(members, broker, CatchUp.ofReturn(members, broker));
     }
 
     public List<String> steps() {
@@ -51,7 +51,7 @@ public record Undrain(Roster members, BrokerClient broker, Optional<CatchUp> cat
             outcomes.addAll(new StopWrite(
                             members.isOutdated(broker.name()) ? Survey.one(broker.client(), broker.name()) : broker)
                     .resume(members));
-            MissedChanges.read(members, broker.name()).clearDrained();
+            new GroupNotes(members, broker.name()).clearDrained();
         }
         return outcomes;
     }

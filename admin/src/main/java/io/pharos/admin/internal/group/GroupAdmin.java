@@ -26,7 +26,6 @@ import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.ListGroupLags;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.roster.RosterEntry;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.time.Duration;
@@ -221,8 +220,7 @@ public final class GroupAdmin {
                                 })
                                 .verifiedBy(
                                         () -> change.isStoredIn(broker.groups().get(group))))
-                .changing(Subject.Type.GROUP.of(group))
-                .sharing(change.shared()));
+                .sharing(change.shared().about(group)));
     }
 
     /** Deletes an offline group with its offsets, its retry topic and its dead letters. */
@@ -254,8 +252,7 @@ public final class GroupAdmin {
                                 })
                                 .verifiedGone(() -> !broker.groups().containsKey(group)))
                 .thenDeleteRoutes(ownTopics, "retry and dead-letter routes deleted")
-                .changing(Subject.Type.DELETED_GROUP.of(group))
-                .sharing(Sharing.of(CatalogKind.GROUP)));
+                .sharing(Sharing.of(CatalogKind.GROUP).about(group)));
     }
 
     /** A pop consumer that has just been closed does not unregister, so the brokers may need a moment to notice. */

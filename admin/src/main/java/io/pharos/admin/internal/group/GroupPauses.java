@@ -18,7 +18,6 @@ import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.internal.roster.Subject;
 import java.util.List;
 import java.util.Map;
 
@@ -52,8 +51,7 @@ public record GroupPauses(AdminClient client) {
                                                 + (paused ? "" : stillPaused(groups, group)))
                                 .verifiedBy(() ->
                                         GroupPause.isPaused(broker.groups().get(group)) == paused))
-                .changing(Subject.Type.GROUP.of(group))
-                .sharing(Sharing.ofGroupAttribute(GroupPause.ATTRIBUTE).in(ChangeTag.Mode.ENSURE)));
+                .sharing(Sharing.ofGroupAttribute(group, GroupPause.ATTRIBUTE).in(ChangeTag.Mode.ENSURE)));
     }
 
     /** What stays paused after a group is resumed. */

@@ -24,7 +24,6 @@ import io.pharos.protocol.internal.group.GetLanes.State;
 import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.options.GroupDraft;
-import io.pharos.protocol.internal.roster.Subject;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -79,8 +78,7 @@ public record LaneAdmin(AdminClient client) {
                         ChangePlan.Kind.ADDITIVE,
                         found,
                         (broker, config) -> Step.of(() -> setClosed(broker, config, closed)))
-                .changing(Subject.Type.GROUP.of(lane))
-                .sharing(Sharing.ofGroupAttribute(LaneSettings.CLOSED)));
+                .sharing(Sharing.ofGroupAttribute(lane, LaneSettings.CLOSED)));
     }
 
     private static String setClosed(BrokerClient broker, GroupConfig config, boolean closed) {

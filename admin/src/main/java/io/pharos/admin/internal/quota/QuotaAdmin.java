@@ -21,7 +21,6 @@ import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
-import io.pharos.protocol.internal.roster.Subject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -125,8 +124,7 @@ public final class QuotaAdmin {
                                 .verifiedBy(() -> limitsOf(broker, quota.subject())
                                         .entrySet()
                                         .containsAll(quota.limits().entrySet())))
-                .sharing(Sharing.of(CatalogKind.QUOTA))
-                .changing(subjectOf(quota.subject())));
+                .sharing(Sharing.of(CatalogKind.QUOTA)));
     }
 
     /** Removes some limits of a subject, or all if none is given. */
@@ -156,12 +154,7 @@ public final class QuotaAdmin {
                                 })
                                 .verifiedBy(() -> limitsOf(broker, subject).keySet().stream()
                                         .noneMatch(limit -> limits.isEmpty() || limits.contains(limit))))
-                .sharing(Sharing.of(CatalogKind.QUOTA))
-                .changing(subjectOf(subject)));
-    }
-
-    public static Subject subjectOf(QuotaSubject quota) {
-        return Subject.Type.QUOTA.of(quota.toString());
+                .sharing(Sharing.of(CatalogKind.QUOTA)));
     }
 
     private static Map<Limit, Long> limitsOf(BrokerClient broker, QuotaSubject subject) {

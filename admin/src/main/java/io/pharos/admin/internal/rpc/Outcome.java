@@ -16,6 +16,11 @@ public record Outcome(
         this(target, ok, detail, AdminException.NO_CODE);
     }
 
+    /** This failure, to be thrown. */
+    public AdminException toException() {
+        return new AdminException(AdminException.Kind.REJECTED, code, detail);
+    }
+
     /** Whether the server runs, and has denied the caller. */
     public boolean isDenial() {
         return code == ResponseCode.NO_PERMISSION;

@@ -26,7 +26,6 @@ import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.message.TopicType;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.internal.storage.StorageStatus;
 import io.pharos.protocol.route.Permission;
@@ -190,7 +189,8 @@ public final class TopicAdmin {
                 List.of(),
                 Stream.concat(chosen.value().keySet().stream(), holders.stream())
                         .map(BrokerClient::name)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                null);
     }
 
     /** Apache RocketMQ 4.9 keeps no attributes, so only queues and the permission are read back. */
@@ -367,7 +367,9 @@ public final class TopicAdmin {
         boolean needsOperator = !queues.isEmpty()
                 && !found.members().missing(scope).isEmpty()
                 && keepsOrder(found.value().values().iterator().next());
-        Sharing shared = needsOperator ? null : Sharing.of(CatalogKind.TOPIC).setting(change.fields());
+        Sharing shared = needsOperator
+                ? null
+                : Sharing.of(CatalogKind.TOPIC).about(topic).setting(change.fields());
         return new KeyMoves(client).resizing(topic, queues, () -> update(found, topic, change, shared));
     }
 
@@ -389,7 +391,6 @@ public final class TopicAdmin {
                             broker.putTopic(changed.withAttributes(change.attributes()));
                             return "updated to " + text(changed) + retentionText(broker, changed, change);
                         }))
-                .changing(Subject.Type.TOPIC.of(topic))
                 .sharing(shared));
     }
 
@@ -410,8 +411,7 @@ public final class TopicAdmin {
                                 })
                                 .verifiedGone(() -> !broker.topics().containsKey(topic)))
                 .thenDeleteRoutes(List.of(topic), "route deleted")
-                .changing(Subject.Type.DELETED_TOPIC.of(topic))
-                .sharing(Sharing.of(CatalogKind.TOPIC)));
+                .sharing(Sharing.of(CatalogKind.TOPIC).about(topic)));
     }
 
     private static Placement placement(BrokerClient broker, TopicConfig topic) {

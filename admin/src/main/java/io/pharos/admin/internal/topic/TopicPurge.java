@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -13,9 +14,10 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.FieldReader;
+import io.pharos.protocol.internal.catalog.ChangeTag;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.group.PurgeTopic.Cut;
-import io.pharos.protocol.internal.roster.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ public final class TopicPurge implements Repair {
 
     private final String topic;
     private final long beforeMillis;
-    private final long previewMillis;
+
     private final Survey<List<Cut>> cuts;
 
     /** Identifies the previewed topic on each broker. */
@@ -56,7 +58,6 @@ public final class TopicPurge implements Repair {
         cuts = new TopicAdmin(client)
                 .requireOnAllBrokers(scope, topic)
                 .then((broker, config) -> send(broker, true, List.of()));
-        previewMillis = client.clock().wallMillis();
     }
 
     private List<Cut> send(BrokerClient broker, boolean dryRun, List<Long> limits) {
@@ -118,6 +119,6 @@ public final class TopicPurge implements Repair {
                                 .verifiedBy(() ->
                                         send(broker, true, previewed.getOrDefault(broker.name(), List.of())).stream()
                                                 .allMatch(cut -> cut.from() == cut.to())))
-                .changing(Subject.Type.PURGED_TOPIC.of(topic), Math.min(beforeMillis, previewMillis + 1)));
+                .sharing(Sharing.of(CatalogKind.TOPIC).in(ChangeTag.Mode.PURGE).about(topic)));
     }
 }

@@ -15,7 +15,6 @@ import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
-import io.pharos.protocol.internal.roster.Subject;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,31 +38,36 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
     }
 
     void apply(Change change) {
-        Subject.Type type = change.target().type();
-        if (change.action() == Change.Kind.DELETE && (type == Subject.Type.TOPIC || type == Subject.Type.GROUP)) {
+        CatalogKind type = change.target().type();
+        if (change.action() == Change.Kind.DELETE && (type == CatalogKind.TOPIC || type == CatalogKind.GROUP)) {
             // It has a plan of its own, for all broker groups.
             change.apply().run();
             return;
         }
         boolean creates = change.action() == Change.Kind.CREATE;
         ChangePlan plan = ChangePlan.of(
-                type == Subject.Type.USER && !creates ? ChangePlan.Kind.REVOKING : ChangePlan.Kind.ADDITIVE,
+                type == CatalogKind.USER && !creates ? ChangePlan.Kind.REVOKING : ChangePlan.Kind.ADDITIVE,
                 only(Set.of(change.broker())),
                 (broker, state) -> Step.of(() -> {
                             change.apply().run();
                             return change.line();
                         })
                         .requiringProtectionOf(
-                                type == Subject.Type.TOPIC && !TopicExtension.isServing(broker, state.topics())
+                                type == CatalogKind.TOPIC && !TopicExtension.isServing(broker, state.topics())
                                         ? serving()
                                         : List.of()));
+        Sharing sharing = sharingOf(change.target(), creates);
+        boolean isWithheld = !creates && type != CatalogKind.QUOTA;
         ChangeExecutor.require(
-                (creates ? plan : plan.changing(change.target())).sharing(sharingOf(change.target(), creates)),
+                plan.sharing(
+                        sharing != null && isWithheld
+                                ? sharing.about(change.target().name())
+                                : sharing),
                 catalog);
     }
 
     /** Null for a topic or group for which the file names brokers. */
-    private @Nullable Sharing sharingOf(Subject subject, boolean creates) {
+    private @Nullable Sharing sharingOf(Target subject, boolean creates) {
         String name = subject.name();
         Collection<BrokerState> states = cluster.value().values();
         return switch (subject.type()) {
@@ -135,13 +139,13 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
                 .filter(change -> change.action() != Change.Kind.DELETE)
                 .collect(Collectors.groupingBy(Change::broker));
         ChangeExecutor.require(ChangePlan.of(ChangePlan.Kind.ADDITIVE, only(byBroker.keySet()), (broker, before) -> {
-            Set<Subject> changed = byBroker.getOrDefault(broker.name(), List.of()).stream()
+            Set<Target> changed = byBroker.getOrDefault(broker.name(), List.of()).stream()
                     .map(Change::target)
                     .collect(Collectors.toSet());
             return Step.of(() -> "the file, on " + broker)
                     .verifiedBy(() -> BrokerState.of(broker).subjects().containsAll(changed))
                     .routing(() -> broker.topics().values().stream()
-                            .filter(topic -> changed.contains(Subject.Type.TOPIC.of(topic.name())))
+                            .filter(topic -> changed.contains(new Target(CatalogKind.TOPIC, topic.name())))
                             .toList());
         }));
     }

@@ -10,10 +10,10 @@ import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.roster.RosterEntry;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
 import java.util.Map;
@@ -78,12 +78,12 @@ record BrokerState(
         return quotas == null ? Map.of() : quotas;
     }
 
-    Set<Subject> subjects() {
+    Set<Target> subjects() {
         return Stream.of(
-                        topics.keySet().stream().map(Subject.Type.TOPIC::of),
-                        groups.keySet().stream().map(Subject.Type.GROUP::of),
-                        users.keySet().stream().map(Subject.Type.USER::of),
-                        quotasOrNone().keySet().stream().map(QuotaAdmin::subjectOf))
+                        topics.keySet().stream().map(name -> new Target(CatalogKind.TOPIC, name)),
+                        groups.keySet().stream().map(name -> new Target(CatalogKind.GROUP, name)),
+                        users.keySet().stream().map(name -> new Target(CatalogKind.USER, name)),
+                        quotasOrNone().keySet().stream().map(Target::of))
                 .flatMap(subjects -> subjects)
                 .collect(Collectors.toSet());
     }

@@ -1,6 +1,6 @@
 package io.pharos.app.internal.apply;
 
-import io.pharos.protocol.internal.roster.Subject;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param broker the group that it changes; {@code all} for the deletion of a topic or a consumer group
  * @param destructive whether it deletes something, or hides messages
  */
-record Change(Kind action, Subject target, String broker, String detail, boolean destructive, Runnable apply) {
+record Change(Kind action, Target target, String broker, String detail, boolean destructive, Runnable apply) {
     enum Kind {
         CREATE("+"),
         UPDATE("~"),
@@ -29,7 +29,9 @@ record Change(Kind action, Subject target, String broker, String detail, boolean
     record View(Kind action, String subject, String broker, String detail) {}
 
     String subject() {
-        return target.type() == Subject.Type.QUOTA ? "quota of " + target.name() : target.toString();
+        return target.type() == CatalogKind.QUOTA
+                ? "quota of " + target.name()
+                : target.type().describe(target.name());
     }
 
     View view() {

@@ -5,11 +5,11 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.options.Conflict;
 import io.pharos.protocol.internal.options.GroupDraft;
 import io.pharos.protocol.internal.options.Option;
-import io.pharos.protocol.internal.roster.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +104,7 @@ final class GroupPlanner {
     private Change changeOf(Update update) {
         return new Change(
                 update.existing == null ? Change.Kind.CREATE : Change.Kind.UPDATE,
-                Subject.Type.GROUP.of(update.after.name()),
+                new Target(CatalogKind.GROUP, update.after.name()),
                 broker.name(),
                 update.detail(),
                 false,

@@ -4,7 +4,6 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.order.KeyMoves;
-import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -17,13 +16,13 @@ import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.SetQuota;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -71,7 +70,7 @@ final class Planner {
         List<Change> deletions = new ArrayList<>();
         unlisted(file.topics(), brokers, BrokerState::topics)
                 .forEach(topic -> deletions.add(deletion(
-                        Subject.Type.TOPIC.of(topic),
+                        new Target(CatalogKind.TOPIC, topic),
                         "all",
                         "with its messages",
                         () -> require(new TopicAdmin(client).delete(cluster, topic)))));
@@ -79,21 +78,21 @@ final class Planner {
                 // Lanes go before their base groups.
                 .sorted(Comparator.comparing(group -> !isLane(group)))
                 .forEach(group -> deletions.add(deletion(
-                        Subject.Type.GROUP.of(group),
+                        new Target(CatalogKind.GROUP, group),
                         "all",
                         "with its offsets and dead letters",
                         () -> require(new GroupAdmin(client).delete(cluster, group)))));
         for (BrokerState broker : brokers) {
             unlisted(file.quotas(), List.of(broker), BrokerState::quotasOrNone)
                     .forEach(subject -> deletions.add(deletion(
-                            QuotaAdmin.subjectOf(subject),
+                            Target.of(subject),
                             broker.name(),
                             "",
                             () -> broker.broker().call(new DeleteQuota(subject, Set.of())))));
             unlisted(file.users(), List.of(broker), BrokerState::users)
                     .filter(user -> !user.equals(caller))
                     .forEach(user -> deletions.add(deletion(
-                            Subject.Type.USER.of(user),
+                            new Target(CatalogKind.USER, user),
                             broker.name(),
                             "",
                             () -> broker.broker().call(UserRequest.of(UserRequest.Kind.DELETE, user)))));
@@ -112,7 +111,7 @@ final class Planner {
                         .sorted();
     }
 
-    private static Change deletion(Subject subject, String broker, String detail, Runnable apply) {
+    private static Change deletion(Target subject, String broker, String detail, Runnable apply) {
         return new Change(Change.Kind.DELETE, subject, broker, detail, true, apply);
     }
 
@@ -140,7 +139,7 @@ final class Planner {
     }
 
     private void add(
-            Subject subject,
+            Target subject,
             String remark,
             BrokerState broker,
             Map<String, Object> before,
@@ -178,7 +177,7 @@ final class Planner {
                     .invalid("the " + TopicType.ATTRIBUTE + " of " + name + " cannot change; create a new topic");
         }
         add(
-                Subject.Type.TOPIC.of(name),
+                new Target(CatalogKind.TOPIC, name),
                 after.writeQueues() > after.readQueues()
                         ? " (warning: with more write queues than read queues, some messages are never consumed)"
                         : "",
@@ -281,18 +280,11 @@ final class Planner {
         Quota after = wanted.quota();
         Quota before = broker.quotasOrNone().getOrDefault(after.subject(), new Quota(after.subject(), Map.of()));
         Set<Limit> removed = before.without(after.limits().keySet()).limits().keySet();
-        add(
-                QuotaAdmin.subjectOf(after.subject()),
-                "",
-                broker,
-                Exporter.limits(before),
-                Exporter.limits(after),
-                false,
-                () -> {
-                    broker.broker().call(new SetQuota(after));
-                    if (!removed.isEmpty()) {
-                        broker.broker().call(new DeleteQuota(after.subject(), removed));
-                    }
-                });
+        add(Target.of(after.subject()), "", broker, Exporter.limits(before), Exporter.limits(after), false, () -> {
+            broker.broker().call(new SetQuota(after));
+            if (!removed.isEmpty()) {
+                broker.broker().call(new DeleteQuota(after.subject(), removed));
+            }
+        });
     }
 }

@@ -15,7 +15,7 @@ import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
-import io.pharos.protocol.internal.roster.Subject;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,12 +59,13 @@ record UserPlanner(Duration overlap, @Nullable String caller) {
                         Stream.of(info.isSuper() ? "super user" : "normal user"),
                         user.entries().stream().map(AclEntry::toString))
                 .collect(Collectors.joining("; "));
-        return new Change(Change.Kind.CREATE, Subject.Type.USER.of(info.name()), broker.name(), detail, false, () -> {
-            if (BrokerUsers.of(broker.broker()).add(new UserDetails(info, user.entries()))
-                    == BrokerUsers.Added.DIFFERENT) {
-                throw AdminException.rejected("somebody else has created the user meanwhile");
-            }
-        });
+        return new Change(
+                Change.Kind.CREATE, new Target(CatalogKind.USER, info.name()), broker.name(), detail, false, () -> {
+                    if (BrokerUsers.of(broker.broker()).add(new UserDetails(info, user.entries()))
+                            == BrokerUsers.Added.DIFFERENT) {
+                        throw AdminException.rejected("somebody else has created the user meanwhile");
+                    }
+                });
     }
 
     private List<Change> update(BrokerState state, UserDetails existing, ClusterFile.User user) {
@@ -100,7 +101,7 @@ record UserPlanner(Duration overlap, @Nullable String caller) {
         List<Change> changes = new ArrayList<>();
         steps.forEach((detail, request) -> changes.add(new Change(
                 Change.Kind.UPDATE,
-                Subject.Type.USER.of(name),
+                new Target(CatalogKind.USER, name),
                 state.name(),
                 detail,
                 false,

@@ -1,5 +1,6 @@
 package io.pharos.app.internal.cluster;
 
+import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -16,9 +17,15 @@ import picocli.CommandLine.Command;
 public final class DoctorCommand extends ClientCommand {
     @Override
     protected int run() {
-        List<Finding> findings = new Doctor(admin()).examine();
+        Doctor doctor = new Doctor(admin());
+        ClusterSnapshot cluster = ClusterSnapshot.read(admin());
+        List<Finding> findings = doctor.examine(cluster);
+        List<String> notes = doctor.notes(cluster.roster());
         if (output().isJson()) {
-            output().json(Map.of("findings", findings));
+            output().json(
+                            notes.isEmpty()
+                                    ? Map.of("findings", findings)
+                                    : Map.of("findings", findings, "notes", notes));
         } else if (findings.isEmpty()) {
             output().line(
                             "No problems found in addresses, name servers, stop-writes, disks, replication, client ids or subscriptions.");
@@ -28,6 +35,9 @@ public final class DoctorCommand extends ClientCommand {
                         + explained(finding.problem()));
                 output().line("  Remedy: " + finding.remedy());
             }
+        }
+        if (!output().isJson()) {
+            notes.forEach(note -> output().line("Note: " + note));
         }
         return findings.isEmpty() ? DONE : FAILED;
     }

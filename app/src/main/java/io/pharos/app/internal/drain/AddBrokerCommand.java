@@ -30,7 +30,7 @@ public final class AddBrokerCommand extends CatchUpCommand {
     @Option(
             names = "--keep-data",
             description =
-                    "Admits a drained or removed group without repeating the deletions and purges that it has missed. Asks first.")
+                    "Admits a drained or removed group without repeating the deletions and purges of its absence. Asks first.")
     private boolean keepData;
 
     @Option(

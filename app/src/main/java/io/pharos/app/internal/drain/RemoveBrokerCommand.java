@@ -47,7 +47,7 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
             new KeyMoves(admin()).retire(broker);
             if (roster.remove(broker)) {
                 output().notice(broker
-                        + " has missed a change of rights; if it returns, bring it up to date with 'pharos broker add "
+                        + " lacks a deletion or a change of rights; if it returns, bring it up to date with 'pharos broker add "
                         + broker + "'");
             }
         } else {

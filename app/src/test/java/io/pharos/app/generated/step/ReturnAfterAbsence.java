@@ -36,7 +36,7 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
                 + change.name().toLowerCase(Locale.ROOT) + ", and is added again";
     }
 
-    /** The return of an outdated group needs every name server. */
+    /** The return of a refused group needs every name server. */
     @Override
     public boolean isPossible(World world) {
         return world.isUp(BROKER)

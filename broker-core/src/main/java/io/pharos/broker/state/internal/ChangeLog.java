@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The state records of one component, for callers that may block. Thread-safe. */
 public final class ChangeLog implements TableLog {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int SCAN_BATCH = 256;
 
     private final StateLog state;
     private final StateComponent component;
@@ -82,6 +84,22 @@ public final class ChangeLog implements TableLog {
         return new RequestFailed(
                 ResponseCode.SERVICE_NOT_AVAILABLE,
                 "change not confirmed; it may still take effect, on all replicas or on none: " + reason);
+    }
+
+    /** Whether the commit log still has this change from after a time, in milliseconds since 1970. Reads all state records since. */
+    public boolean hasSince(long millis, byte[] change) throws IOException {
+        StateRecord wanted = new StateRecord(component.name(), ByteBuffer.wrap(change));
+        long end = store.maxOffset(StateRecord.TOPIC, 0);
+        for (long from = store.offsetByTime(StateRecord.TOPIC, 0, millis, true); from < end; from += SCAN_BATCH) {
+            if (store.entries(StateRecord.TOPIC, 0, from, SCAN_BATCH).stream()
+                    .flatMap(entry -> store.recordAt(entry.physicalOffset()).stream())
+                    .filter(record -> record.bodyIsIntact() && StateRecord.is(record, record.topic()))
+                    .map(StateRecord::decode)
+                    .anyMatch(wanted::equals)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The end of the commit log. */

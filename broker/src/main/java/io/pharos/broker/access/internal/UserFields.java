@@ -1,6 +1,7 @@
 package io.pharos.broker.access.internal;
 
 import io.pharos.broker.request.internal.CatalogConnection;
+import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
@@ -15,6 +16,7 @@ import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,8 +43,10 @@ public final class UserFields {
     private final Accounts accounts;
     private final UserChanges changes;
     private final SecretTransfer transfer;
+    private final ChangeLog log;
 
-    UserFields(Accounts accounts, UserChanges changes, SecretTransfer transfer) {
+    UserFields(Accounts accounts, UserChanges changes, SecretTransfer transfer, ChangeLog log) {
+        this.log = log;
         this.accounts = accounts;
         this.changes = changes;
         this.transfer = transfer;
@@ -147,6 +151,16 @@ public final class UserFields {
 
     public Stream<String> names() {
         return accounts.users().map(row -> row.user().name());
+    }
+
+    /** Whether this group has deleted a user after a time, as far as its commit log reaches back. Blocks. */
+    public boolean wasDeletedSince(String name, long millis) {
+        try {
+            return log.hasSince(millis, UserTable.delete(name));
+        } catch (IOException failure) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR, "the commit log cannot be read: " + failure.getMessage());
+        }
     }
 
     /** Whether this broker has a key with which secrets can leave it. */

@@ -33,7 +33,7 @@ public final class UserService {
                 state.changesOf(table),
                 memory.open("users", MemoryBudget.Kind.STORED, 1).countBy(table::retainedBytes));
         SecretTransfer transfer = new SecretTransfer(access.accounts, setup.peerCredential());
-        fields = new UserFields(access.accounts, changes, transfer);
+        fields = new UserFields(access.accounts, changes, transfer, state.changesOf(table));
         handlers = new UserHandlers(access.accounts, changes, transfer, clock);
         queries = new UserQueries(
                 access,

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.broker.access.internal.UserFields;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.catalog.ChangeTag;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import java.util.ArrayList;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** The entries that other masters have, and that this broker group has not applied. One thread uses it. */
 final class Backlog {
     private static final String RETENTION = ChangeTag.ATTRIBUTE + ReserveTime.ATTRIBUTE;
+
+    /** A retired group removes no message until its operator brings it back. */
+    static final long UNDECIDED = Long.MAX_VALUE;
 
     private final Set<String> ownNames = new HashSet<>();
     private final Recorder recorder;
@@ -116,7 +120,7 @@ final class Backlog {
      */
     Set<Key> withheld(boolean mayApply) {
         return due().filter(item -> item.offer.entry().key().kind() == CatalogKind.USER
-                        || (deletes(item.offer.entry())
+                        || (removalsOf(item.offer.entry()).findAny().isPresent()
                                 && (item.refusal == null
                                         || item.offer.entry().key().kind() != CatalogKind.GROUP))
                         || (mayApply && item.refusal == null))
@@ -126,9 +130,7 @@ final class Backlog {
 
     /** The topics whose retention an entry names, whether or not this broker may apply it now. */
     Stream<Key> retentions() {
-        return items.values().stream()
-                .flatMap(List::stream)
-                .map(item -> item.offer.entry())
+        return entries()
                 .filter(entry -> entry.key().kind() == CatalogKind.TOPIC
                         && entry.stampOf(RETENTION) > catalog.get(entry.key()).stampOf(RETENTION))
                 .map(Entry::key);
@@ -144,7 +146,7 @@ final class Backlog {
     /**
      * Applies the entries that are due. One may depend on another, so refused ones are tried again while there is progress.
      *
-     * @param keptUntilMillis deletions of topics and groups before this time are left to the operator who brings a retired group back
+     * @param keptUntilMillis the operator has declined the removals of messages before this time; {@link #UNDECIDED} lets them wait
      * @param proceeds is asked before each entry
      */
     void apply(long keptUntilMillis, BooleanSupplier proceeds) {
@@ -175,11 +177,44 @@ final class Backlog {
                         || entry.groupsIn(Entry.DELETED).stream().anyMatch(ownNames::contains));
     }
 
+    private boolean purges(Entry entry) {
+        return entry.stampOf(Entry.PURGED)
+                        > Math.max(storeBegan, catalog.get(entry.key()).stampOf(Entry.PURGED))
+                && entry.groupsIn(Entry.PURGED).stream().anyMatch(ownNames::contains);
+    }
+
+    /** The removals of messages in an entry that this group has not repeated. */
+    Stream<Removal> removalsOf(Entry entry) {
+        Key key = entry.key();
+        Stream.Builder<Removal> removals = Stream.builder();
+        if (key.kind().holdsMessages() && deletes(entry)) {
+            removals.add(new Removal(
+                    key.kind() == CatalogKind.GROUP,
+                    key.name(),
+                    false,
+                    ChangeTag.millisOf(entry.stampOf(Entry.DELETED))));
+        }
+        if (purges(entry)) {
+            removals.add(new Removal(false, key.name(), true, entry.purgedMillis()));
+        }
+        return removals.build();
+    }
+
+    Stream<Entry> entries() {
+        return items.values().stream().flatMap(List::stream).map(item -> item.offer.entry());
+    }
+
     private void apply(Item item, long keptUntilMillis) {
         Entry offered = item.offer.entry();
+        if (keptUntilMillis == UNDECIDED && removalsOf(offered).findAny().isPresent()) {
+            return;
+        }
         Key key = offered.key();
         Entry known = catalog.get(key);
         Entry merged = known.with(offered.fields());
+        if (purges(offered) && ChangeTag.millisOf(offered.stampOf(Entry.PURGED)) >= keptUntilMillis) {
+            tables.purge(key.name(), offered.purgedMillis());
+        }
         if (deletes(offered)) {
             if (ChangeTag.millisOf(offered.stampOf(Entry.DELETED)) < keptUntilMillis
                     && key.kind().holdsMessages()) {

@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.lane.LaneSettings;
@@ -188,15 +189,53 @@ final class BrokerTables implements Tables {
         if (sources.topics().find(topic) == null) {
             return;
         }
-        // Without clients, only timers from before the deletion have added messages in this run.
-        long servedUntil = isUnserved ? Math.max(startedMillis, millis + 1) : PurgeTopic.ALL;
-        if (cuts(topic, servedUntil).equals(cuts(topic, millis + 1))) {
+        if (hasLaterMessages(topic, millis, isUnserved)) {
+            purge(topic, millis);
+            LOG.warn("deleted topic kept, because it has messages from after its deletion topic=[{}]", topic);
+        } else {
             serve(new DeleteTopicInBroker(topic));
             topicDeleted.accept(topic);
-        } else {
-            serve(new PurgeTopic(topic, millis + 1, false, List.of()));
-            LOG.warn("deleted topic kept, because it has messages from after its deletion topic=[{}]", topic);
         }
+    }
+
+    private boolean hasLaterMessages(String topic, long millis, boolean isUnserved) {
+        // Without clients, only timers from before the deletion have added messages in this run.
+        long servedUntil = isUnserved ? Math.max(startedMillis, millis + 1) : PurgeTopic.ALL;
+        return !cuts(topic, servedUntil).equals(cuts(topic, millis + 1));
+    }
+
+    @Override
+    public void purge(String topic, long millis) {
+        if (sources.topics().find(topic) != null) {
+            serve(new PurgeTopic(topic, millis + 1, false, List.of()));
+        }
+    }
+
+    private static Key keyOf(Removal removal) {
+        return new Key(removal.isGroup() ? CatalogKind.GROUP : CatalogKind.TOPIC, removal.name());
+    }
+
+    void repeat(Removal removal) {
+        if (removal.isPurge()) {
+            purge(removal.name(), removal.millis());
+        } else {
+            delete(keyOf(removal), removal.millis());
+        }
+    }
+
+    /** What {@link #repeat} would do here; empty for nothing. */
+    Optional<Removal> effectOf(Removal removal) {
+        String name = removal.name();
+        Key key = keyOf(removal);
+        if (read(key) == null) {
+            return Optional.empty();
+        } else if (key.kind() == CatalogKind.GROUP
+                || (!removal.isPurge() && !hasLaterMessages(name, removal.millis(), unserved.contains(key)))) {
+            return Optional.of(removal);
+        }
+        return cuts(name, removal.millis() + 1).stream().allMatch(cut -> cut.from() == cut.to())
+                ? Optional.empty()
+                : Optional.of(new Removal(false, name, true, removal.millis()));
     }
 
     private List<PurgeTopic.Cut> cuts(String topic, long beforeMillis) {

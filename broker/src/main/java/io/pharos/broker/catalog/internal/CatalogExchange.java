@@ -3,6 +3,7 @@ package io.pharos.broker.catalog.internal;
 import static java.util.Objects.requireNonNull;
 
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,8 @@ final class CatalogExchange {
     private final PeerMasters peers;
     private final Backlog backlog;
     private final BrokerTables tables;
-    private final AbsenceNotes notes;
+    private final ChangeNotes notes;
+    private final EarlierRecords records;
 
     private boolean hasLoadedNotes;
     private boolean hasReachedPeer;
@@ -43,11 +46,24 @@ final class CatalogExchange {
     private int unansweredRounds;
     private boolean hasCompared;
     private List<String> foreign = List.of();
-    private boolean awaitsCopies;
+
+    /** Whether nobody can tell this broker what its earlier records mean, so that it serves as the build that has left them. */
+    private boolean ignoresRecords;
+
+    private boolean awaitsOperator;
+    private volatile boolean repeatsRemovals;
+    private volatile Pending pending = new Pending(List.of(), List.of(), false);
     private volatile boolean isAlone;
     private volatile Set<Key> withheld = Set.of();
     private volatile Set<String> topicsToKeep = Set.of();
     private volatile List<String> problems = List.of();
+
+    /**
+     * What waits for the operator of a retired group.
+     *
+     * @param entries those that are not applied
+     */
+    record Pending(List<Entry> entries, List<Removal> removals, boolean isCurrent) {}
 
     /** Why a round runs. */
     enum Cause {
@@ -65,7 +81,8 @@ final class CatalogExchange {
         sources = directory.sources();
         catalog = recorder.catalog();
         backlog = new Backlog(sources.self(), recorder);
-        notes = new AbsenceNotes(directory, peers, recorder, tables);
+        notes = new ChangeNotes(directory, recorder, tables);
+        records = new EarlierRecords(directory, peers, recorder, tables);
     }
 
     /** The subjects that have changed, and that this broker would serve wrongly. */
@@ -88,6 +105,15 @@ final class CatalogExchange {
         return isAlone && withheld.isEmpty();
     }
 
+    Pending pending() {
+        return pending;
+    }
+
+    /** The operator has decided, so removals no longer wait in this run. */
+    void repeatRemovals() {
+        repeatsRemovals = true;
+    }
+
     void run(Cause cause) {
         if (!sources.canExchange()) {
             return;
@@ -100,16 +126,18 @@ final class CatalogExchange {
         if (listed.isPresent() && !hasLoadedNotes) {
             hasLoadedNotes = true;
             notes.load();
+            records.load();
         }
         // A slave gets the changes from its master's log.
         Map<String, Page> pages = hasOwnMaster && hasCompared ? Map.of() : pull(masters, cause);
         hasReachedPeer |= !pages.isEmpty()
                 || masters.values().stream().anyMatch(peers::isPaused)
                 || (hasOwnMaster && cause == Cause.TIMER);
-        hasReachedAll |= (hasOwnMaster && cause == Cause.TIMER)
-                || (hasReachedPeer
-                        && notes.unapplied().findAny().isPresent()
-                        && areAllMembers(masters, pages.keySet()));
+        boolean followsOwnMaster = hasOwnMaster && cause == Cause.TIMER;
+        boolean areAll =
+                hasReachedPeer && (!notes.isEmpty() || !records.isEmpty()) && areAllMembers(masters, pages.keySet());
+        hasReachedAll |= followsOwnMaster || areAll;
+        ignoresRecords = followsOwnMaster || (pages.isEmpty() && (ignoresRecords || areAll));
         unansweredRounds = sources.isMaster()
                         && pages.isEmpty()
                         && masters.values().stream().anyMatch(peers::isFollower)
@@ -117,14 +145,21 @@ final class CatalogExchange {
                 : 0;
         foreign = masters.values().stream().filter(peers::isForeign).toList();
         backlog.prune();
-        if (hasOwnMaster && cause == Cause.TIMER && catalog.latest() == 0) {
+        if (followsOwnMaster && catalog.latest() == 0) {
             // Its master keeps no catalog, so the entries would never arrive.
             backlog.clear();
         }
-        awaitsCopies = cause == Cause.STARTUP ? !pages.isEmpty() : awaitsCopies && !hasOwnMaster;
+
         if (cause != Cause.STARTUP && sources.isMaster()) {
             masters.keySet().retainAll(pages.keySet());
-            catchUp(masters);
+            catchUp(masters, areAll);
+            pending = awaitsOperator
+                    ? new Pending(
+                            backlog.entries().toList(),
+                            Stream.concat(backlog.entries().flatMap(backlog::removalsOf), records.removals())
+                                    .toList(),
+                            notes.isEmpty() || (areAll && !pages.isEmpty()))
+                    : new Pending(List.of(), List.of(), notes.isEmpty() && records.isEmpty());
         }
         publish(cause == Cause.STARTUP || sources.isMaster());
         tables.withhold(withheld, cause == Cause.STARTUP);
@@ -184,58 +219,67 @@ final class CatalogExchange {
     }
 
     /** A store that the name servers refuse as a copy is left as it is. */
-    private void catchUp(Map<String, String> reached) {
-        if (backlog.size() == 0 && notes.isEmpty()) {
+    private void catchUp(Map<String, String> reached, boolean areAll) {
+        awaitsOperator = false;
+        if (backlog.size() == 0 && notes.isEmpty() && records.isEmpty()) {
             return;
         }
-        if (sources.nameServers().registeredWith().isEmpty()) {
+        if (sources.nameServers().registeredWith().isEmpty()
+                && !sources.nameServers().store().isRefused()) {
             directory.calls().await(sources.nameServers().announced().toCompletableFuture(), REGISTRATION);
         }
         Map<String, RosterEntry> roster = new TreeMap<>(directory.roster());
         RosterEntry own = roster.remove(sources.self());
-        boolean awaitsOperator = own != null && own.state() == RosterEntry.State.OUTDATED;
+        awaitsOperator = own != null && own.state() == RosterEntry.State.OUTDATED;
         if (!awaitsOperator && sources.nameServers().registeredWith().isEmpty()) {
             return;
         }
         Optional.ofNullable(own)
                 .map(RosterEntry::formerName)
                 .ifPresent(former -> backlog.alsoNamed(former.substring(former.indexOf('/') + 1)));
+        if (awaitsOperator && repeatsRemovals) {
+            records.repeatRemovals();
+        }
         // The operator may have admitted the group with its data before it started.
-        long admittedMillis = own == null ? 0 : own.admissionStamp();
         backlog.apply(
-                awaitsOperator ? Long.MAX_VALUE : admittedMillis,
+                own == null || repeatsRemovals ? 0 : awaitsOperator ? Backlog.UNDECIDED : own.admissionStamp(),
                 () -> sources.isMaster() && !directory.calls().isStopped());
         roster.values().removeIf(group -> group.state() != RosterEntry.State.MEMBER);
         reached.values().retainAll(roster.keySet());
-        if (own != null && roster.isEmpty()) {
-            // The operator has removed every group that knew the changes.
+        if (own != null && (roster.isEmpty() || own.lostStore() != null)) {
+            // The operator has removed every group that knew the changes, or they are meant for the earlier store.
             notes.forget();
-        } else if (own != null
-                && own.state() == RosterEntry.State.MEMBER
-                && own.lostStore() == null
-                && backlog.size() == 0
-                && reached.values().containsAll(roster.keySet())) {
+            records.forget();
+        } else if (own != null && !reached.isEmpty()) {
+            records.copy(reached, areAll);
             RosterEntry.MasterStore store = own.master();
-            notes.settle(reached, store != null && !store.superseded().isEmpty());
+            boolean hadOtherStore = store != null && !store.superseded().isEmpty();
+            if (!awaitsOperator && reached.values().containsAll(roster.keySet()) && backlog.size() == 0) {
+                notes.settle(hadOtherStore);
+                records.finish(hadOtherStore);
+            }
         }
-        awaitsCopies = false;
     }
 
     private void publish(boolean mayApply) {
         Set<Key> keys = new HashSet<>(backlog.withheld(mayApply));
         List<Key> toKeep = backlog.retentions().collect(Collectors.toCollection(ArrayList::new));
         List<String> lines = new ArrayList<>(backlog.refusals());
-        notes.unapplied().sorted().forEach(key -> {
-            // The group that responds may have been down too.
-            boolean isUnknown = !(notes.isOlderThanCatalog(key) ? hasReachedPeer : hasReachedAll);
-            if (isUnknown) {
-                toKeep.add(key);
+        // The group that responds may have been down too.
+        notes.unapplied().filter(key -> !hasReachedAll).sorted().forEach(key -> {
+            keys.add(key);
+            toKeep.add(key);
+            lines.add(
+                    key
+                            + ": it has changed, and no running broker group has the change; start the others, or remove those that are gone");
+        });
+        records.unsettled().filter(key -> !ignoresRecords).sorted().forEach(key -> {
+            toKeep.add(key);
+            if (key.kind() == CatalogKind.USER) {
+                keys.add(key);
                 lines.add(
                         key
-                                + ": it has changed, and no running broker group has the change; start the others, or remove those that are gone");
-            }
-            if (isUnknown || (awaitsCopies && key.kind() == CatalogKind.USER)) {
-                keys.add(key);
+                                + ": it has changed, and the other broker groups are down or disagree on it; start them, or repeat that change");
             }
         });
         if (unansweredRounds >= MAX_UNANSWERED_ROUNDS) {

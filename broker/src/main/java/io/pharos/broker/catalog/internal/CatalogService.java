@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -201,7 +202,7 @@ public final class CatalogService {
                 request,
                 digests != null
                         ? Page.ofDifferences(catalog, tables, Page.parseDigests(digests), request.bucket())
-                        : Page.of(catalog, 0, records == null ? List.of() : AbsenceNotes.valuesFor(tables, records)));
+                        : Page.of(catalog, 0, records == null ? List.of() : EarlierRecords.valuesFor(tables, records)));
     }
 
     /** Handles GET_CATALOG_STATUS. */
@@ -218,19 +219,46 @@ public final class CatalogService {
                                         ChangeTag.millisOf(catalog.latest()) + 1),
                                 catalog.digest(),
                                 members.followers(),
-                                request.withExclusions() ? excludedTopics() : List.of())
+                                peers.obstacles(),
+                                request.withExclusions()
+                                        ? details(!done && sources.canExchange())
+                                        : GetCatalogStatus.Details.NONE)
                         .encode()),
                 pool);
     }
 
-    private List<String> excludedTopics() {
-        return catalog.keys()
-                .filter(key -> key.kind() == CatalogKind.TOPIC)
-                .map(catalog::get)
-                .filter(entry -> entry.stampOf(Entry.EXCLUDED) > entry.stampOf(Entry.GROUPS)
-                        && entry.groupsIn(Entry.EXCLUDED).contains(sources.self()))
-                .map(entry -> entry.key().name())
-                .toList();
+    private GetCatalogStatus.Details details(boolean isBusy) {
+        CatalogExchange.Pending pending = exchange.pending();
+        String self = sources.self();
+        Set<String> excluded = new TreeSet<>();
+        Set<String> later = new TreeSet<>();
+        Stream.concat(catalog.keys().map(catalog::get), pending.entries().stream())
+                .filter(entry -> entry.key().kind() == CatalogKind.TOPIC)
+                .forEach(entry -> {
+                    long placed = entry.stampOf(Entry.GROUPS);
+                    if (entry.stampOf(Entry.EXCLUDED) > placed
+                            && entry.groupsIn(Entry.EXCLUDED).contains(self)) {
+                        excluded.add(entry.key().name());
+                    } else if (!entry.groupsIn(Entry.GROUPS).contains(self)
+                            && Members.hasFollowedAt(catalog, self, placed)) {
+                        later.add(entry.key().name());
+                    }
+                });
+        return new GetCatalogStatus.Details(
+                List.copyOf(excluded),
+                List.copyOf(later),
+                pending.removals().stream()
+                        .flatMap(removal -> tables.effectOf(removal).stream())
+                        .toList(),
+                pending.isCurrent(),
+                isBusy);
+    }
+
+    /** Handles REPEAT_REMOVALS. */
+    public Reply repeatRemovals() {
+        exchange.repeatRemovals();
+        var unused = request(CatalogExchange.Cause.DEMAND);
+        return Reply.OK;
     }
 
     /** The step of a request in the pipeline; null if it needs none. */

@@ -1,9 +1,9 @@
 package io.pharos.broker.catalog.internal;
 
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
-import io.pharos.protocol.internal.roster.Subject;
 import io.pharos.protocol.namesrv.DeleteKvConfig;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
@@ -48,17 +48,18 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
                 .collect(Collectors.toMap(RosterEntry::name, group -> group, RosterEntry::later));
     }
 
-    /** The time of each change that commands have noted for a group while it was down, by {@link Subject#key}. */
-    Map<String, Long> notesFor(String group) {
-        return calls.toNameServers(new GetKvListByNamespace(Subject.namespace(group)))
+    /** The latest time of each note in a namespace of {@link NoteKeys}. */
+    Map<String, Long> notes(String namespace) {
+        return calls.toNameServers(new GetKvListByNamespace(namespace))
                 .flatMap(body -> KvTable.decode(body).table().entrySet().stream())
-                .filter(note -> note.getKey().contains(":") && note.getValue().matches("\\d{1,18}"))
+                .filter(note -> !note.getKey().equals(NoteKeys.DRAINED)
+                        && note.getValue().matches("\\d{1,18}"))
                 .collect(Collectors.toMap(Map.Entry::getKey, note -> Long.valueOf(note.getValue()), Math::max));
     }
 
     /** A name server that denies this keeps a note that no longer has an effect here. */
-    void deleteNote(String key) {
-        var unused = calls.toNameServers(new DeleteKvConfig(Subject.namespace(sources.self()), key));
+    void deleteNote(String namespace, String key) {
+        var unused = calls.toNameServers(new DeleteKvConfig(namespace, key));
     }
 
     /** Apache RocketMQ's name servers keep the route of a topic that a broker no longer registers. Another group's route must stay. */

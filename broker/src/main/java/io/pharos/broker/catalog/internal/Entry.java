@@ -38,6 +38,12 @@ record Entry(Key key, SortedMap<String, Version> fields) {
     /** The broker groups that an operator has left out on purpose. */
     static final String EXCLUDED = "~excluded";
 
+    /** The broker groups that were away during the last purge of a topic. */
+    static final String PURGED = "~purged";
+
+    /** The time of the last message that they are to remove. */
+    static final String PURGED_MILLIS = "~purgedMillis";
+
     /** The value is null for a field that was removed. */
     record Version(long stamp, @Nullable String value) {
         private static final Comparator<Version> ORDER = Comparator.comparingLong(Version::stamp)
@@ -86,6 +92,12 @@ record Entry(Key key, SortedMap<String, Version> fields) {
     /** Whether a command has created this incarnation, so that the entry has all of its settings. */
     boolean isComplete() {
         return stampOf(CREATED) > stampOf(DELETED) + 1;
+    }
+
+    /** -1 if there was no purge. */
+    long purgedMillis() {
+        Version version = fields.get(PURGED_MILLIS);
+        return version == null || version.value == null ? -1 : Long.parseLong(version.value);
     }
 
     List<String> groupsIn(String field) {

@@ -34,13 +34,10 @@ final class Members {
         return names(catalog.get(KEY), FOLLOWER).contains(group);
     }
 
-    /** The time of the first change; {@link Long#MAX_VALUE} before it. */
-    static long foundedMillis(Catalog catalog) {
-        Entry entry = catalog.get(KEY);
-        return names(entry, ID).stream()
-                .mapToLong(id -> ChangeTag.millisOf(entry.stampOf(ID + id)))
-                .min()
-                .orElse(Long.MAX_VALUE);
+    /** Whether a group was known to follow the catalog when a change was made. */
+    static boolean hasFollowedAt(Catalog catalog, String group, long stamp) {
+        long since = catalog.get(KEY).stampOf(FOLLOWER + group);
+        return since > 0 && since <= stamp;
     }
 
     private static List<String> names(Entry entry, String prefix) {

@@ -11,6 +11,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.server.access.Credentials;
 import io.pharos.server.access.Plane;
@@ -48,7 +49,7 @@ final class PeerMasters {
     private final Map<String, Pause> paused = new ConcurrentHashMap<>();
     private final Set<String> believed = new HashSet<>();
 
-    private record Pause(long nanos, boolean isForeign) {}
+    private record Pause(long nanos, boolean isForeign, String reason) {}
 
     PeerMasters(CatalogSources sources, Calls calls, Members members, Catalog catalog) {
         this.sources = sources;
@@ -82,6 +83,12 @@ final class PeerMasters {
     /** Whether a group is known to keep this catalog. */
     boolean isFollower(String group) {
         return members.followers().contains(group);
+    }
+
+    List<GetCatalogStatus.Obstacle> obstacles() {
+        return paused.entrySet().stream()
+                .map(group -> new GetCatalogStatus.Obstacle(group.getKey(), group.getValue().reason))
+                .toList();
     }
 
     boolean isForeign(String group) {
@@ -127,7 +134,7 @@ final class PeerMasters {
                     if (response.code() == ResponseCode.SUCCESS && isBelieved(address, response, nonce)) {
                         Page page = Page.decode(response.body());
                         if (page.isForeignTo(catalog)) {
-                            pause(group, new Pause(now, true), "it has the catalog of another cluster");
+                            pause(group, new Pause(now, true, "it has the catalog of another cluster"));
                         } else {
                             paused.remove(group);
                             believed.add(group);
@@ -137,24 +144,23 @@ final class PeerMasters {
                     } else if (response.code() == ResponseCode.SUCCESS) {
                         pause(
                                 group,
-                                new Pause(now, false),
-                                "give all brokers the same innerClientAuthenticationCredentials, or list them in operatorAllow");
+                                new Pause(
+                                        now,
+                                        false,
+                                        "give all brokers the same innerClientAuthenticationCredentials, or list them in operatorAllow"));
                     } else if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
                             || response.code() == ResponseCode.NO_PERMISSION) {
-                        pause(group, new Pause(now, false), String.valueOf(response.remark()));
+                        pause(group, new Pause(now, false, Quoted.boundedReason(String.valueOf(response.remark()))));
                     }
                 });
         return pages;
     }
 
-    private void pause(String group, Pause pause, String reason) {
+    private void pause(String group, Pause pause) {
         believed.remove(group);
         members.seen(group, false);
         if (paused.put(group, pause) == null) {
-            LOG.info(
-                    "catalog not exchanged broker=[{}] reason=[{}]",
-                    Quoted.bounded(group),
-                    Quoted.boundedReason(reason));
+            LOG.info("catalog not exchanged broker=[{}] reason=[{}]", Quoted.bounded(group), pause.reason);
         }
     }
 

@@ -3,6 +3,7 @@ package io.pharos.broker.catalog.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.protocol.internal.catalog.ChangeTag;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -45,6 +46,29 @@ final class Recorder {
         if (!catalog.get(entry.key()).covers(entry)) {
             log.accept(entry);
         }
+    }
+
+    /** Remembers that this group has dealt with a name server's note of a time, so that it does so only once. */
+    void mark(String note, long millis) {
+        store(Entry.empty(new Key(CatalogKind.CLUSTER, note))
+                .with(Map.of("settled", new Entry.Version(ChangeTag.stampAt(millis, 0), ""))));
+    }
+
+    boolean isMarked(String note, long millis) {
+        return ChangeTag.millisOf(
+                        catalog.get(new Key(CatalogKind.CLUSTER, note)).latest())
+                >= millis;
+    }
+
+    /** Records a purge of the messages up to a time, for the groups that are away. */
+    synchronized void purged(Key key, ChangeTag tag, long millis) {
+        long last = Math.max(catalog.get(key).purgedMillis(), Math.min(millis, ChangeTag.millisOf(tag.stamp())));
+        store(Entry.empty(key)
+                .with(Map.of(
+                        Entry.PURGED,
+                        Entry.Version.ofGroups(tag.stamp(), tag.groups()),
+                        Entry.PURGED_MILLIS,
+                        new Entry.Version(tag.stamp(), Long.toString(last)))));
     }
 
     /** Runs and records a deletion, unless this group has already repeated it, or has a later incarnation. */

@@ -19,4 +19,7 @@ interface Tables {
 
     /** Repeats a deletion of the given time, in milliseconds since 1970. */
     void delete(Key key, long millis);
+
+    /** Removes the messages of a topic that were stored up to a time, in milliseconds since 1970. */
+    void purge(String topic, long millis);
 }

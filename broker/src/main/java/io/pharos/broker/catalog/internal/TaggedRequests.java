@@ -20,6 +20,7 @@ import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
@@ -130,6 +131,9 @@ final class TaggedRequests {
         for (Key key : edit.keys) {
             if (request instanceof DeleteGroup || request instanceof DeleteTopicInBroker) {
                 recorder.delete(key, tag, change);
+            } else if (request instanceof PurgeTopic purge) {
+                change.run();
+                recorder.purged(key, tag, purge.beforeMillis() - 1);
             } else if (request.spec().equals(UserRequest.DELETE)) {
                 recorder.delete(key, tag, change);
                 // The handler deletes the user's quota too.
@@ -166,6 +170,9 @@ final class TaggedRequests {
             return configEdit(request, new Key(CatalogKind.GROUP, create.group().name()), tag);
         } else if (request instanceof DeleteTopicInBroker delete) {
             return new Edit(request, List.of(new Key(CatalogKind.TOPIC, delete.topic())), Set.of());
+        } else if (request instanceof PurgeTopic purge) {
+            return new Edit(
+                    request, purge.dryRun() ? List.of() : List.of(new Key(CatalogKind.TOPIC, purge.topic())), Set.of());
         } else if (request instanceof DeleteGroup delete) {
             return new Edit(request, List.of(new Key(CatalogKind.GROUP, delete.groupName())), Set.of());
         } else if (request instanceof SetQuota set) {

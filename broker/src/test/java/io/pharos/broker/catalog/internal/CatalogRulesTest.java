@@ -67,10 +67,33 @@ class CatalogRulesTest {
     void retiredGroupKeepsItsMessagesButNotItsUsers() {
         List.of(USER, GROUP, TOPIC).forEach(key -> a.serveDeletion(key, tag(ChangeTag.Mode.UPDATE)));
         b.fetchFrom(a);
-        b.backlog.apply(Long.MAX_VALUE, () -> true);
+        b.backlog.apply(Backlog.UNDECIDED, () -> true);
+
+        assertThat(b.rows).containsOnlyKeys(GROUP, TOPIC);
+        assertThat(b.backlog.withheld(true)).containsOnly(GROUP, TOPIC);
+
+        // As after --keep-data.
+        b.backlog.apply(ChangeTag.millisOf(a.catalog.latest()) + 1, () -> true);
         b.catchUpWith(a);
 
         assertThat(b.rows).containsOnlyKeys(GROUP, TOPIC);
+        assertThat(b.backlog.size()).isZero();
+    }
+
+    @Test
+    void onlyAGroupThatWasAwayRepeatsTheFurthestPurge() {
+        for (long millis : List.of(7L, 3L)) {
+            a.recorder.purged(
+                    TOPIC,
+                    new ChangeTag(
+                            tag(ChangeTag.Mode.PURGE).stamp(), "id", ChangeTag.Mode.PURGE, null, List.of("b"), false),
+                    millis);
+        }
+        b.catchUpWith(a);
+        later.catchUpWith(a);
+
+        assertThat(b.purgedMillis).isEqualTo(Map.of(TOPIC.name(), 7L));
+        assertThat(later.purgedMillis).isEmpty();
     }
 
     @Test

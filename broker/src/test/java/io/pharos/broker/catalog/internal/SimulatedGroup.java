@@ -23,6 +23,7 @@ final class SimulatedGroup implements Tables {
     /** For each subject, when it came to exist here. It stands for the messages that a deletion would remove. */
     final Map<Key, Long> born = new TreeMap<>();
 
+    final Map<String, Long> purgedMillis = new TreeMap<>();
     final Set<Key> refused = new HashSet<>();
     Backlog backlog;
     boolean isUp = true;
@@ -98,6 +99,11 @@ final class SimulatedGroup implements Tables {
         }
         rows.put(key, Map.copyOf(fields));
         born.putIfAbsent(key, now);
+    }
+
+    @Override
+    public void purge(String topic, long millis) {
+        purgedMillis.put(topic, millis);
     }
 
     @Override

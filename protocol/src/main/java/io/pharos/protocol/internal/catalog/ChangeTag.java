@@ -38,7 +38,9 @@ public record ChangeTag(
         /** It creates the subject, which no running group had before the command. */
         CREATE,
         /** Nothing, and the named groups are to stay without it. */
-        EXCLUDE
+        EXCLUDE,
+        /** Nothing. The request is a purge, which only the named groups repeat. */
+        PURGE
     }
 
     /** A stamp that exceeds all those of earlier milliseconds. */

@@ -5,6 +5,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -13,7 +14,7 @@ import java.util.List;
  * <p>Responses: 0 with a {@link Status} in JSON.
  *
  * @param sync whether the broker first catches up with the other masters, for up to two seconds
- * @param withExclusions whether the response lists the excluded topics, which needs the right to list topics
+ * @param withExclusions whether the response has {@link Details}, which needs the right to list topics
  */
 public record GetCatalogStatus(boolean sync, boolean withExclusions) implements HeaderRequest {
     public static final RequestSpec<GetCatalogStatus> SPEC =
@@ -23,6 +24,39 @@ public record GetCatalogStatus(boolean sync, boolean withExclusions) implements 
     public static final String BEHIND_KEY = "pharosCatalogBehind";
 
     /**
+     * What only an operator brings to a group.
+     *
+     * @param excludedTopics those that an operator has placed only on other groups
+     * @param laterTopics those that were created for the cluster, but without this group
+     * @param removals those that wait for {@link RepeatRemovals}
+     * @param isCurrent whether the broker has compared its catalog with every member that may have a change for it
+     * @param isBusy whether it has not finished catching up in time
+     */
+    public record Details(
+            List<String> excludedTopics,
+            List<String> laterTopics,
+            List<Removal> removals,
+            boolean isCurrent,
+            boolean isBusy) {
+        public static final Details NONE = new Details(List.of(), List.of(), List.of(), false, false);
+    }
+
+    /** Why a broker fetches nothing from a group. */
+    public record Obstacle(String group, String reason) {}
+
+    /** The deletion of a topic or consumer group, or a purge. Messages that were stored after {@code millis} stay. */
+    public record Removal(boolean isGroup, String name, boolean isPurge, long millis) {
+
+        public String describe() {
+            return isPurge
+                    ? "purge topic " + name + " before " + Instant.ofEpochMilli(millis + 1)
+                    : isGroup
+                            ? "delete group " + name + " with its offsets"
+                            : "delete topic " + name + " with its messages";
+        }
+    }
+
+    /**
      * The response.
      *
      * @param enabled whether the broker records changes
@@ -30,7 +64,7 @@ public record GetCatalogStatus(boolean sync, boolean withExclusions) implements 
      * @param nextMillis the time for the next change's stamp
      * @param digest equal on brokers with equal catalogs
      * @param followers the broker groups that are known to catch up by themselves
-     * @param excludedTopics those that an operator has placed only on other groups
+     * @param obstacles the groups from which this broker has failed to fetch
      */
     public record Status(
             boolean enabled,
@@ -38,7 +72,8 @@ public record GetCatalogStatus(boolean sync, boolean withExclusions) implements 
             long nextMillis,
             long digest,
             List<String> followers,
-            List<String> excludedTopics) {
+            List<Obstacle> obstacles,
+            Details details) {
         public byte[] encode() {
             return JsonMapper.STRICT.encode(this);
         }

@@ -22,6 +22,9 @@ public final class StoreId {
     /** The field of a refusal that says that the store must not serve clients. */
     public static final String REFUSED = "pharosStoreRefused";
 
+    /** The field of a refusal that says that an undrain ends it. */
+    public static final String AWAITS_UNDRAIN = "pharosAwaitsUndrain";
+
     /** The file in a store by which it remembers that refusal. */
     public static final String COPY_FILE = "refused-copy";
 

@@ -1,9 +1,9 @@
 /**
  * The name servers' roster of broker groups.
  *
- * <p>A group's {@code state} is {@code MEMBER}, {@code RETIRED} after a drain or a removal, or {@code OUTDATED} once a
- * retired group has missed a change. A member that has missed a change of rights has {@code missedChange} until its
- * master registers. Of two versions of a group, the one with the higher {@code admissionStamp} counts, and then the one
+ * <p>A group's {@code state} is {@code MEMBER}, {@code RETIRED} after a drain or a removal, or {@code OUTDATED} while a
+ * retired group waits for its undrain. A member that has missed a deletion, or a revocation outside the catalog, has {@code missedChange}
+ * until its master registers. Of two versions of a group, the one with the higher {@code admissionStamp} counts, and then the one
  * with the higher {@code stamp}. {@code admissionStamp} is the stamp of the last version that became or ceased to be
  * {@code OUTDATED}. The response to GET_DECISIONS has the roster in the field {@code pharosRoster}.
  * CHANGE_BROKER_ROSTER (31007) has the field {@code brokerName}, and {@code state}, {@code removedReplica} or
@@ -26,6 +26,7 @@
  *   <li>{@code pharosStoreChange} in the response: the id of the group's last change of store, for a day
  *   <li>{@code pharosFormerName} in the response: {@code CLUSTER/NAME} before the last rename
  *   <li>{@code pharosStoreRefused} in a refusal: the store is outdated, superseded or a clone.
+ *   <li>{@code pharosAwaitsUndrain} in a refusal: an undrain ends it.
  *   <li>{@code pharosClone} in a refusal, and in later registrations: another group runs with this store. The roster lists
  *       refused brokers in {@code clones}, with {@code name}, {@code address} and {@code original}.
  * </ul>

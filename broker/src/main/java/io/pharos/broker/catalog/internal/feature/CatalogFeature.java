@@ -15,6 +15,7 @@ import io.pharos.broker.retention.internal.PendingChanges;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
+import io.pharos.protocol.internal.catalog.RepeatRemovals;
 import io.pharos.remoting.Handler;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +38,14 @@ public final class CatalogFeature implements Feature, MasterService {
         broker.state(catalog.component());
         broker.requests(
                         RequestDescriptor.replica(FetchCatalog.SPEC, Action.GET).withoutRateLimit(),
+                        RequestDescriptor.operator(RepeatRemovals.SPEC, Action.DELETE)
+                                .on(request -> List.of(Resource.topic(Resource.ALL), Resource.group(Resource.ALL))),
                         RequestDescriptor.client(GetCatalogStatus.SPEC, Action.LIST)
                                 .onAnyReplica()
                                 .on(request ->
                                         request.withExclusions() ? List.of(Resource.topic(Resource.ALL)) : List.of()))
                 .on(lookups, FetchCatalog.SPEC, Handler.answering((request, exchange) -> catalog.fetch(request)))
+                .on(lookups, RepeatRemovals.SPEC, Handler.answering((request, exchange) -> catalog.repeatRemovals()))
                 .on(lookups, GetCatalogStatus.SPEC, (request, exchange) -> catalog.status(request, lookups));
         broker.stage(Stage.CATALOG, catalog::step);
         broker.extend(PendingChanges.class, catalog::topicsToKeep);

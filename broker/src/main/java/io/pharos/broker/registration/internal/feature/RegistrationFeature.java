@@ -129,6 +129,10 @@ public final class RegistrationFeature implements Feature {
     }
 
     private void show(BrokerMetrics metrics) {
+        metrics.gauge(
+                "pharos_awaits_undrain",
+                "1 while the name servers refuse this broker until its undrain.",
+                () -> nameServers.store().awaitsUndrain() ? 1 : 0);
         metrics.server()
                 .gauges(
                         "pharos_name_servers",

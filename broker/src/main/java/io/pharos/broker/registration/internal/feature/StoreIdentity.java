@@ -41,6 +41,7 @@ public final class StoreIdentity {
 
     private long recordedLogEnd;
     private volatile boolean isRefused;
+    private volatile boolean awaitsUndrain;
 
     /** Its methods must not block. */
     public interface Listener {
@@ -125,11 +126,17 @@ public final class StoreIdentity {
         return isRefused;
     }
 
+    /** Whether an undrain would end that refusal. */
+    public boolean awaitsUndrain() {
+        return isRefused && awaitsUndrain;
+    }
+
     void responded(Command response, long brokerId) {
         if (response.code() == ResponseCode.SUCCESS) {
             isRefused = false;
             accepted(response.ext());
         } else if (response.ext().get(StoreId.REFUSED) != null) {
+            awaitsUndrain = response.ext().get(StoreId.AWAITS_UNDRAIN) != null;
             isRefused = true;
         }
         if (response.ext().get(StoreId.CLONE) != null) {

@@ -11,8 +11,10 @@ import io.pharos.protocol.internal.access.DeleteAcl;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.group.PurgeTopic;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.SetQuota;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -39,11 +41,17 @@ public enum CatalogKind {
             Map.entry(CreateGroup.SPEC, GROUP),
             Map.entry(DeleteGroup.SPEC, GROUP),
             Map.entry(CreateTopic.SPEC, TOPIC),
+            Map.entry(PurgeTopic.SPEC, TOPIC),
             Map.entry(DeleteTopicInBroker.SPEC, TOPIC));
 
     /** The kind that a request changes; empty if it cannot carry a {@code ChangeTag}. */
     public static Optional<CatalogKind> changedBy(RequestSpec<?> request) {
         return Optional.ofNullable(CHANGES.get(request));
+    }
+
+    /** Such as {@code user shop}. */
+    public String describe(String name) {
+        return name().toLowerCase(Locale.ROOT) + " " + name;
     }
 
     /** Whether a deletion of this kind removes messages. */

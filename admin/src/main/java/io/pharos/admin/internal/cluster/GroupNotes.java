@@ -1,0 +1,66 @@
+package io.pharos.admin.internal.cluster;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
+import io.pharos.protocol.namesrv.DeleteKvConfig;
+import io.pharos.protocol.namesrv.PutKvConfig;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/** The name servers' notes for one broker group; see {@link NoteKeys}. Each method throws if a name server has stopped responding. */
+public record GroupNotes(Roster members, String broker) {
+
+    /** The notes of all name servers together. */
+    public Map<String, String> read(String namespace) {
+        Map<String, String> all = new HashMap<>();
+        members.client()
+                .map(members.views().keySet(), address -> new KvAdmin(members.client()).table(address, namespace))
+                .values()
+                .forEach(all::putAll);
+        return all;
+    }
+
+    /** Forgets the removals of an absence that has ended. */
+    public void clearRemovals() {
+        clear(key -> NoteKeys.isRemoval(key) || key.equals(NoteKeys.INCOMPLETE));
+    }
+
+    public void clearDrained() {
+        clear(NoteKeys.DRAINED::equals);
+    }
+
+    private void clear(Predicate<String> keys) {
+        String namespace = NoteKeys.earlier(broker);
+        change(
+                namespace,
+                (address, table) -> table.keySet().stream()
+                        .filter(keys)
+                        .forEach(key -> members.client().call(address, new DeleteKvConfig(namespace, key))));
+    }
+
+    /** Adds or replaces a note, unless the namespace is full. */
+    void put(String namespace, String key, long millis, int maxNotes) {
+        String value = Long.toString(millis);
+        change(namespace, (address, table) -> {
+            if (!value.equals(table.get(key)) && (table.size() < maxNotes || table.containsKey(key))) {
+                members.client().call(address, new PutKvConfig(namespace, key, value));
+            }
+        });
+    }
+
+    private void change(String namespace, BiConsumer<String, Map<String, String>> change) {
+        AdminClient client = members.client();
+        List<Outcome> failures = client.gather(members.views().keySet(), address -> {
+                    change.accept(address, new KvAdmin(client).table(address, namespace));
+                    return address;
+                })
+                .failures();
+        if (!failures.isEmpty()) {
+            throw failures.get(0).toException();
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.pharos.protocol.internal.catalog.kind;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.UUID;
+
+/** Where the name servers' key-value store has notes for a broker group that is away. A value is a time in epoch milliseconds. */
+public final class NoteKeys {
+
+    /** In {@link #earlier}: the group has missed a revocation or a removal of messages that it cannot repeat. */
+    public static final String INCOMPLETE = "incomplete";
+
+    /** In {@link #earlier}: a time, and then the keys of what differed on purpose when the group was drained, separated by spaces. */
+    public static final String DRAINED = "drained";
+
+    private NoteKeys() {}
+
+    /** The namespace of the users, topics and consumer groups that the catalog has changed without a group. */
+    public static String changed(String brokerName) {
+        return "PHAROS_CHANGED_" + brokerName;
+    }
+
+    /** The namespace in which Pharos 1.2.0 has recorded what a group has missed. */
+    public static String earlier(String brokerName) {
+        return "PHAROS_MISSED_" + brokerName;
+    }
+
+    /** Every client may read the store, so a key has only a hash of a user's name. */
+    public static String of(CatalogKind kind, String name) {
+        boolean isHidden = kind == CatalogKind.USER || kind == CatalogKind.QUOTA;
+        return kind + ":" + (isHidden ? UUID.nameUUIDFromBytes(name.getBytes(UTF_8)) : name);
+    }
+
+    /** Whether a key in {@link #earlier} stands for a deletion or a purge. */
+    public static boolean isRemoval(String key) {
+        return key.startsWith("DELETED_") || key.startsWith("PURGED_");
+    }
+}
