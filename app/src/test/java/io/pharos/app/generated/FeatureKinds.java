@@ -225,9 +225,9 @@ final class FeatureKinds {
                         .needs(Step.Reading.class),
                 kind(SendWithPriority.class, 12, dice -> new SendWithPriority(dice.queue(), dice.between(0, 4)))
                         .of(Feature.PRIORITIES),
-                kind(SetKeyLimit.class, 6, dice -> new SetKeyLimit(dice.group(), dice.oneOf(0, 1, 1, 2)))
+                kind(SetKeyLimit.class, 6, FeatureKinds::setKeyLimit)
                         .of(Feature.KEYS)
-                        .showsIn(PopSteps.Pop.class),
+                        .showsIn(SendSingly.class, PopSteps.Pop.class, PopSteps.Acknowledge.class),
                 kind(WhileBroadcasting.class, 1, FeatureKinds::whileBroadcasting)
                         .of(Feature.KEYS),
                 kind(SetRetention.class, 2, dice -> new SetRetention(dice.topic(), dice.between(0, 2)))
@@ -269,6 +269,11 @@ final class FeatureKinds {
                 .mapToObj(index -> dice.any(hasLane && dice.flip() ? ofLanes : List.of(Crossing.Operation.values())))
                 .toList();
         return new Crossing(kind, dice.any(CrossingCoverage.waysOf(kind)), waiting, operations, dice.broker());
+    }
+
+    private static SetKeyLimit setKeyLimit(Dice dice) {
+        int limit = dice.oneOf(0, 1, 1, 1, 2);
+        return new SetKeyLimit(dice.group(), limit, limit == 1 ? dice.oneOf(0, 1, 3, 100) : 0);
     }
 
     private static WhileBroadcasting whileBroadcasting(Dice dice) {

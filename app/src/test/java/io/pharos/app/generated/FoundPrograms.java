@@ -8,8 +8,10 @@ import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.KeySteps;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MessageSteps.Trace;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.Recall;
@@ -24,12 +26,13 @@ import io.pharos.app.generated.step.RetentionSteps.SetRetention;
 import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
+import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
 import io.pharos.app.generated.step.TopicSteps.SetDedupWindow;
 import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
 import io.pharos.app.generated.step.ViewSteps.QueryOffset;
 import java.util.Map;
 
-/** Programs that searches have found and shrunk, and whose faults are fixed. */
+/** Programs that searches have found and shrunk, and whose faults, in the product or in the model, are fixed. */
 final class FoundPrograms {
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";
@@ -125,9 +128,32 @@ final class FoundPrograms {
                     SEND,
                     POP_ONE,
                     new QueryOffset(GROUP, QUEUE),
-                    new DescribeGroup(GROUP)));
+                    new DescribeGroup(GROUP)),
+            twoGroups(
+                    "deduplication follows the keys of a topic that is created on a further broker group",
+                    new SetDedupWindow(TOPIC, 10),
+                    SEND,
+                    new StartBroker("b"),
+                    new ExtendTopic(TOPIC, true),
+                    new SendWithKey(QUEUE, "k"),
+                    new SendWithKey(new QueueRef(TOPIC, "b", 1), "k")),
+            twoGroups(
+                    "a group with order per key gets all messages of a topic whose slots have moved",
+                    new UseClient(Clients.Kind.JAVA),
+                    new KeySteps.SetKeyLimit(GROUP, 1, 0),
+                    SEND,
+                    POP,
+                    new StartBroker("b"),
+                    new ExtendTopic(TOPIC, true),
+                    new SendSingly(new QueueRef(TOPIC, "b", 1), 1),
+                    new SendSingly(new QueueRef(TOPIC, "b", 0), 1),
+                    new Pop(GROUP, new QueueRef(TOPIC, "b", 0), true, 32, false)));
 
     private FoundPrograms() {}
+
+    private static Map.Entry<String, Program> twoGroups(String name, Step... steps) {
+        return Map.entry(name, Regressions.program(Topology.TWO_GROUPS, steps));
+    }
 
     private static Map.Entry<String, Program> single(String name, Step... steps) {
         return Map.entry(name, Regressions.program(Topology.SINGLE, steps));

@@ -1,9 +1,11 @@
 package io.pharos.app.generated;
 
+import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
+import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.CopyOffsets;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.Resend;
@@ -11,8 +13,10 @@ import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.KeySteps;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.MoveMaster;
+import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.Pop;
+import io.pharos.app.generated.step.PopSteps.PopWithAcks;
 import io.pharos.app.generated.step.ProducerSteps.SendBatch;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.PullSteps.Fail;
@@ -57,17 +61,33 @@ final class OwedPrograms {
     static Map<String, Program> all() {
         Map<String, Program> all = new HashMap<>(retries());
         all.putAll(lagAndRepairs());
+        all.putAll(runs());
         all.put(
                 "a key continues at once when retention has deleted its message",
                 single(
                         new RetentionSteps.SetRetention(TOPIC, 1),
-                        new KeySteps.SetKeyLimit(GROUP, 1),
+                        new KeySteps.SetKeyLimit(GROUP, 1, 0),
                         SEND,
                         new Pop(GROUP, QUEUE, true, 32, false),
                         new RetentionSteps.PassLongTime(65, false),
                         SEND,
                         POP));
         return all;
+    }
+
+    /** Each has two runs of three messages. */
+    private static Map<String, Program> runs() {
+        Step allowRuns = new KeySteps.SetKeyLimit(GROUP, 1, 3);
+        Step send = new SendSingly(QUEUE, 8);
+        Step hold = new Pop(GROUP, QUEUE, true, 100, false);
+        Step acknowledgeLast = new Acknowledge(GROUP, 0);
+        return Map.of(
+                "a run that has failed returns in order, and only its first message has used an attempt",
+                single(new UseClient(Clients.Kind.GRPC), allowRuns, send, hold, acknowledgeLast, new Advance(5), POP),
+                "a new master keeps the order of a run",
+                single(allowRuns, send, hold, new Restart("a", true), acknowledgeLast, new Advance(5), POP),
+                "a pop gets the messages that its own acknowledgements have freed",
+                single(allowRuns, send, hold, new PopWithAcks(GROUP, QUEUE, 6, 100)));
     }
 
     private static Map<String, Program> retries() {

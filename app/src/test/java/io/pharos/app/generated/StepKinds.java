@@ -35,6 +35,7 @@ import io.pharos.app.generated.step.MembershipSteps.SendAcrossOutage;
 import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.AcknowledgeAll;
 import io.pharos.app.generated.step.PopSteps.Pop;
+import io.pharos.app.generated.step.PopSteps.PopWithAcks;
 import io.pharos.app.generated.step.PopSteps.Postpone;
 import io.pharos.app.generated.step.PopSteps.WhilePopWaits;
 import io.pharos.app.generated.step.ProducerSteps.Decide;
@@ -216,6 +217,13 @@ final class StepKinds {
                                 6,
                                 dice -> new Postpone(dice.group(), dice.age(), dice.oneOf(1, 5), dice.flip()),
                                 ChangeInvisibleTime.SPEC)
+                        .of(POP)
+                        .needs(Pop.class),
+                kind(
+                                PopWithAcks.class,
+                                6,
+                                dice -> new PopWithAcks(
+                                        dice.group(), dice.queue(), dice.oneOf(1, 2, 100), dice.oneOf(1, 32, 100)))
                         .of(POP)
                         .needs(Pop.class),
                 kind(WhilePopWaits.class, 3, StepKinds::whilePopWaits, PollingInfo.SPEC)

@@ -25,6 +25,9 @@ final class Generator {
     private static final int LANE_PERCENT = Integer.getInteger("lanes", 30);
 
     private static final int INCIDENT_PERCENT = Integer.getInteger("incidents", 40);
+    private static final List<Way> WAYS = Stream.of(Way.values())
+            .filter(way -> way.name().matches(System.getProperty("way", ".*")))
+            .toList();
 
     private final SplittableRandom random;
     private final List<Library> libraries;
@@ -64,7 +67,7 @@ final class Generator {
     }
 
     private Program program(List<Fault> faults) {
-        Way way = pick(List.of(Way.values()));
+        Way way = pick(WAYS);
         Library library =
                 pick(libraries.stream().filter(each -> each.supports(way)).toList());
         // A broadcast by pop starts at the subscription, whatever its client asks for.

@@ -126,7 +126,14 @@ public final class Clients implements AutoCloseable {
 
     /** The Java client gives a repeat a new id, unless it has an idempotency key. */
     public boolean canRepeat(Send send) {
-        return !isForJava(send) || send.idempotencyKey() != null;
+        return !isForJava(send)
+                || (send.idempotencyKey() != null
+                        && canCompareReceipts(send.queue().topic()));
+    }
+
+    /** Once a topic has slots, some queues may get no key, so raw requests replace the Java client. Their receipts differ. */
+    public boolean canCompareReceipts(String topic) {
+        return kind != Kind.JAVA || !model.topic(topic).hasSlots();
     }
 
     /** Its batches depend on timing, and its transactions would be checked. */
@@ -153,6 +160,9 @@ public final class Clients implements AutoCloseable {
     }
 
     public Producer producerOf(Send send) {
+        if (model.topic(send.queue().topic()).hasSlots()) {
+            return new RawProducer(wire);
+        }
         if (isForJava(send)) {
             return java();
         }

@@ -15,8 +15,10 @@ import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.keys.KeyRuns;
 import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pull.BulkPop;
+import io.pharos.protocol.internal.pull.CarriedAcks;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,10 +27,30 @@ import java.util.concurrent.CompletableFuture;
 public record RawPopConsumer(Wire wire, String group, String topic, String broker) implements Popper {
     @Override
     public List<Delivery> pop(int queueId, int max, int invisibleMinutes) {
-        PopMessage pop = request(queueId, Math.min(max, PopMessage.MAX_MESSAGES), invisibleMinutes, 0);
-        return deliveries(
-                wire.call(broker, max > pop.maxMessages() ? new BulkPop(pop, max) : pop, PopCodes.POLLING_TIMEOUT));
+        return deliveries(wire.call(broker, popOf(queueId, max, invisibleMinutes), PopCodes.POLLING_TIMEOUT));
     }
+
+    /** Whether a pop is that of Pharos's listener, which accepts runs. Otherwise it is that of Apache RocketMQ's consumers. */
+    public static boolean isBulk(int max) {
+        return max > PopMessage.MAX_MESSAGES;
+    }
+
+    private Request popOf(int queueId, int max, int invisibleMinutes) {
+        PopMessage pop = request(queueId, Math.min(max, PopMessage.MAX_MESSAGES), invisibleMinutes, 0);
+        return isBulk(max) ? new BulkPop(pop, max, false, KeyRuns.ALWAYS) : pop;
+    }
+
+    /** A pop that carries acknowledgements. */
+    public Carried popAfter(List<Delivery> finished, int queueId, int max, int invisibleMinutes) {
+        Command response = wire.call(
+                broker,
+                new CarriedAcks(popOf(queueId, max, invisibleMinutes), entriesOf(finished)),
+                PopCodes.POLLING_TIMEOUT);
+        return new Carried(CarriedAcks.Result.of(response) == CarriedAcks.Result.STORED, deliveries(response));
+    }
+
+    /** The response to a pop with acknowledgements. */
+    public record Carried(boolean areConfirmed, List<Delivery> deliveries) {}
 
     /** A pop of all queues by a client that names itself, and subscribes with its first pop. */
     public List<Delivery> popAs(String clientId) {
@@ -89,13 +111,16 @@ public record RawPopConsumer(Wire wire, String group, String topic, String broke
     /** Single acknowledgements find the invalid receipts of a rejected batch. */
     @Override
     public List<Boolean> acknowledgeAll(List<Delivery> deliveries) {
-        List<BatchAck.Entry> entries = deliveries.stream()
+        return accepts(new BatchAck(broker, entriesOf(deliveries)))
+                ? Collections.nCopies(deliveries.size(), true)
+                : Popper.super.acknowledgeAll(deliveries);
+    }
+
+    private List<BatchAck.Entry> entriesOf(List<Delivery> deliveries) {
+        return deliveries.stream()
                 .map(delivery -> PopReceipt.parse(delivery.handle()))
                 .map(receipt -> new BatchAck.Entry(group, topic, receipt, List.of(receipt.offset())))
                 .toList();
-        return accepts(new BatchAck(broker, entries))
-                ? Collections.nCopies(deliveries.size(), true)
-                : Popper.super.acknowledgeAll(deliveries);
     }
 
     @Override

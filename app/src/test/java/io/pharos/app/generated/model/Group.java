@@ -1,6 +1,7 @@
 package io.pharos.app.generated.model;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class Group {
     private int maxRetries;
     private boolean pops;
     private int keyLimit;
+    private int maxRun;
 
     /**
      * How the group's consumers are written.
@@ -79,8 +81,20 @@ public final class Group {
         return keyLimit;
     }
 
-    public void setKeyLimit(int value) {
-        keyLimit = value;
+    /** 0 without {@code key.max.run}. */
+    public int maxRun() {
+        return maxRun;
+    }
+
+    public void setKeys(int limit, int run) {
+        keyLimit = limit;
+        maxRun = run;
+        mayHaveForgottenRuns();
+    }
+
+    /** A master keeps runs only in memory, and only for one rule. */
+    public void mayHaveForgottenRuns() {
+        positions.values().forEach(Position::mayHaveForgottenRuns);
     }
 
     /** Whether it has keys, or is still owed messages that have waited for them. Its pops then read all queues. */
@@ -88,13 +102,14 @@ public final class Group {
         return keyLimit > 0 || positions.values().stream().anyMatch(Position::hasPassedOver);
     }
 
-    private Keys keysOf(List<Queue> queues) {
+    private Keys keysOf(Topic topic, List<Queue> queues) {
         return new Keys(
                 keyLimit,
                 queues.stream()
                         .filter(positions::containsKey)
                         .map(positions::get)
-                        .toList());
+                        .toList(),
+                topic.slotsSince());
     }
 
     public Retries retries() {
@@ -245,10 +260,30 @@ public final class Group {
         positionOrFirst(queue, now).moveTo(offset);
     }
 
+    public boolean waitsForMoves(Topic topic) {
+        return keyLimit == 1 && topic.hasSlots();
+    }
+
+    /** Whatever has moved, a group that holds nothing gets its oldest unfinished message of a topic. */
+    private boolean hasOldest(Topic topic, List<Queue> queues, long now) {
+        boolean holdsAny = topic.queues().stream()
+                .filter(positions::containsKey)
+                .anyMatch(queue -> position(queue).isHeld(now));
+        return !holdsAny
+                && topic.queues().stream()
+                        .filter(queue -> lag(queue) > 0)
+                        .min(Comparator.comparingLong(queue -> queue.timeAt(offset(queue))))
+                        .filter(queues::contains)
+                        .isPresent();
+    }
+
     /** The messages that pops of these queues must deliver now, except those of retry topics. */
-    public List<Message> visible(List<Queue> queues, long now) {
+    public List<Message> visible(Topic topic, List<Queue> queues, long now) {
+        if (waitsForMoves(topic) && !hasOldest(topic, queues, now)) {
+            return List.of();
+        }
         if (takesTurns()) {
-            return keysOf(queues).visible(now);
+            return keysOf(topic, queues).visible(now);
         }
         return queues.stream()
                 .flatMap(queue ->
@@ -257,7 +292,8 @@ public final class Group {
     }
 
     /** Checks a message that a pop of these queues has delivered. */
-    public void popped(List<Queue> queues, Delivery delivery, long visibleAt, long now) {
+    public void popped(
+            Topic topic, List<Queue> queues, Delivery delivery, Response response, long visibleAt, long now) {
         if (delivery.isFromRetryTopic()) {
             retries.delivered(delivery, now);
             return;
@@ -269,11 +305,14 @@ public final class Group {
         if (delivery.retries() > 0) {
             retriedByPop.add(delivery.message());
         }
+        List<Lease> run = List.of();
         if (keyLimit > 0) {
-            keysOf(queues).checkTurn(queue, delivery.offset());
+            run = keysOf(topic, queues).checkTurn(queue, delivery, response);
             positionOrFirst(queue, now).passOver(delivery.offset());
         }
-        receipts.add(0, positionOrFirst(queue, now).popped(delivery, maxRetries, visibleAt, now));
+        Lease lease = positionOrFirst(queue, now).popped(delivery, run, maxRetries, visibleAt, now);
+        receipts.add(0, lease);
+        response.leases().add(lease);
     }
 
     /** The messages of these queues that the next pop moves to the dead letters. */

@@ -135,8 +135,22 @@ public final class Model {
 
     /** Gives a topic the queues that it lacks on a broker group, and its consumer groups the offsets there. */
     public void extend(Topic topic, String broker) {
+        if (!topic.brokers().contains(broker)) {
+            keysMoved(topic);
+        }
         topic.extendTo(broker, now());
         groups().forEach(group -> group.extended(topic, broker, now()));
+    }
+
+    public void resize(Topic topic, int queues) {
+        if (queues != topic.settings().queues()) {
+            keysMoved(topic);
+        }
+        topic.change(topic.settings().withQueues(queues), now());
+    }
+
+    private void keysMoved(Topic topic) {
+        topic.keysMoved(groups().stream().anyMatch(group -> group.keyLimit() == 1), now());
     }
 
     /** A broker group has left with all that it has stored. */

@@ -5,6 +5,7 @@ import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -88,6 +89,14 @@ public final class Position {
         return next > offset();
     }
 
+    boolean hasLease(Predicate<Lease> condition) {
+        return leases.values().stream().anyMatch(condition);
+    }
+
+    void mayHaveForgottenRuns() {
+        leases.values().forEach(Lease::mayBeForgotten);
+    }
+
     boolean hasPassedOver() {
         return !passedOver.isEmpty();
     }
@@ -147,7 +156,7 @@ public final class Position {
     }
 
     /** Checks a popped message: it is the next new one, or its invisible time has ended and it has a retry left. */
-    Lease popped(Delivery delivery, int maxRetries, long visibleAt, long now) {
+    Lease popped(Delivery delivery, List<Lease> run, int maxRetries, long visibleAt, long now) {
         Lease before = leases.get(delivery.offset());
         Rule.POP.expect("the message at offset " + delivery.offset(), delivery.message(), queue.at(delivery.offset()));
         if (before == null) {
@@ -156,17 +165,19 @@ public final class Position {
                 next++;
             }
         } else {
-            Rule.POP.check(before.isExpired(now), () -> delivery + " is still invisible");
+            Rule.POP.check(before.mayReturn(now), () -> delivery + " is still invisible");
             Rule.POP.check(
                     before.nextRetries() <= maxRetries || before.mayBeSpared(maxRetries),
                     () -> delivery + " has no retry left");
             before.end();
+            leases.values().forEach(later -> later.withdrawAfter(before, now));
         }
+        boolean isFirst = before == null || (before.mayBeUncounted() && delivery.retries() == 0);
         Rule.POP.expect(
                 "the retries of " + delivery,
                 delivery.retries(),
-                before == null ? 0 : Math.min(maxRetries, before.nextRetries()));
-        Lease lease = new Lease(this, delivery, visibleAt);
+                isFirst ? 0 : Math.min(maxRetries, before.nextRetries()));
+        Lease lease = new Lease(this, delivery, run, visibleAt, now);
         leases.put(delivery.offset(), lease);
         return lease;
     }

@@ -18,6 +18,8 @@ public enum Rule {
     COMMIT("A commit moves the group's offset, unless it would undo a reset.", "applications/consumers.md"),
     POP("A pop delivers what the group is owed, with its retry count.", "applications/pop.md"),
     KEY_TURNS("Only the first unfinished messages of a key are delivered.", "applications/keys.md"),
+    RUNS("A run is no longer than its consumer accepts, and is acknowledged in order.", "reference/delivery.md"),
+    CARRIED_ACKS("A pop confirms its acknowledgements if all are valid.", "reference/protocol-extensions.md"),
     ORDER("A key's messages are processed in the order of their sends, wherever the key moves.", "operations/order.md"),
     BROADCAST("Each client receives every message that is stored after it has subscribed.", "applications/keys.md"),
     RECEIPT("A receipt is valid until its invisible time ends.", "applications/pop.md"),

@@ -17,6 +17,8 @@ public final class Topic {
     /** Whether a command has moved its keys, which deduplication then follows to other broker groups. */
     private boolean hasMovedKeys;
 
+    private long slotsSince = Long.MAX_VALUE;
+
     /**
      * What the operator has chosen.
      *
@@ -99,6 +101,24 @@ public final class Topic {
                 .orElse(null);
     }
 
+    /** A command has changed its queues or its broker groups. */
+    void keysMoved(boolean isReadInOrder, long now) {
+        hasMovedKeys = true;
+        if (isReadInOrder) {
+            slotsSince = Math.min(slotsSince, now);
+        }
+    }
+
+    /** Whether its keys may follow slots, and no longer its route. A group with order per key then waits for moved keys. */
+    public boolean hasSlots() {
+        return slotsSince < Long.MAX_VALUE;
+    }
+
+    /** A queue may withhold the messages from this time on. */
+    long slotsSince() {
+        return slotsSince;
+    }
+
     public void extendTo(String broker, long now) {
         windows.putIfAbsent(broker, new DedupWindow());
         for (int id = queuesOn(broker).size(); id < settings.queues(); id++) {
@@ -115,7 +135,6 @@ public final class Topic {
         if (next.dedupMinutes() < settings.dedupMinutes()) {
             windows.values().forEach(window -> window.shorten(next.dedupMinutes()));
         }
-        hasMovedKeys |= next.queues() != settings.queues();
         settings = next;
         List.copyOf(brokers()).forEach(broker -> extendTo(broker, now));
     }

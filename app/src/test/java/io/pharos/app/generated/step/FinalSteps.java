@@ -50,6 +50,10 @@ public final class FinalSteps {
         } while (received > 0);
     }
 
+    private static long lagOf(Group group, Topic topic) {
+        return topic.queues().stream().mapToLong(group::lag).sum();
+    }
+
     /** Pulls to the end, and commits. */
     static void pullAll(World world, Group group, Queue queue) {
         pullToEnd(world, group, queue);
@@ -100,9 +104,13 @@ public final class FinalSteps {
             Group reader = world.model.group(group);
             Topic read = world.model.topic(topic);
             if (reader.pops()) {
-                read.brokers()
-                        .forEach(broker ->
-                                new PopSteps.Popping(world, group, new QueueRef(topic, broker, 0), true).drain());
+                long lag;
+                do {
+                    lag = lagOf(reader, read);
+                    read.brokers()
+                            .forEach(broker ->
+                                    new PopSteps.Popping(world, group, new QueueRef(topic, broker, 0), true).drain());
+                } while (reader.waitsForMoves(read) && lagOf(reader, read) < lag);
             } else {
                 read.queues().stream().filter(read::isReadable).forEach(queue -> pullAll(world, reader, queue));
                 if (!reader.application().polling()) {

@@ -6,12 +6,16 @@ import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.app.generated.client.RawPopConsumer;
 import io.pharos.app.generated.model.Delivery;
+import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Message;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Keys that take turns, and broadcasts by pop. */
 public final class KeySteps {
@@ -23,10 +27,16 @@ public final class KeySteps {
     private KeySteps() {}
 
     /** Those of a group with a limit; none for 0. */
-    static Map<String, String> attributesOf(int limit) {
-        return limit == 0
-                ? Map.of()
-                : Map.of("key.max.inflight", Integer.toString(limit), "key.property", "TAGS", "priority.factor", "0");
+    static Map<String, String> attributesOf(int limit, int maxRun) {
+        Map<String, String> attributes = new TreeMap<>();
+        if (limit > 0) {
+            attributes.putAll(Map.of(
+                    "key.max.inflight", Integer.toString(limit), "key.property", "TAGS", "priority.factor", "0"));
+        }
+        if (maxRun > 0) {
+            attributes.put("key.max.run", Integer.toString(maxRun));
+        }
+        return attributes;
     }
 
     /** The doctor reports the members of a group with keys that pull. */
@@ -37,31 +47,35 @@ public final class KeySteps {
                                 group.keyLimit() > 0 && !group.members().isEmpty());
     }
 
-    /** {@code pharos group update}, with the tag as the key. A limit of 0 removes the attributes. */
-    public record SetKeyLimit(String group, int limit) implements Step {
+    /** {@code pharos group update}, with the tag as the key. A value of 0 removes its attributes. Only a limit of 1 has runs. */
+    public record SetKeyLimit(String group, int limit, int maxRun) implements Step {
         @Override
         public String sentence() {
             return limit == 0
                     ? "Let group " + group + " ignore keys"
-                    : "Limit group " + group + " to " + limit + " unacknowledged messages of each tag";
+                    : "Limit group " + group + " to " + limit + " unacknowledged messages of each tag"
+                            + (maxRun == 0 ? "" : ", in runs of up to " + maxRun);
         }
 
         @Override
         public boolean isPossible(World world) {
             return world.hasGroup(group)
                     && world.areAllUp()
-                    && world.model.group(group).keyLimit() != limit;
+                    && (world.model.group(group).keyLimit() != limit
+                            || world.model.group(group).maxRun() != maxRun);
         }
 
         @Override
         public void run(World world) {
-            Map<String, String> attributes = attributesOf(Math.max(1, limit));
-            GroupChange change = limit == 0
-                    ? new GroupChange(MANY_RETRIES, null, Map.of(), attributes.keySet())
-                    : new GroupChange(MANY_RETRIES, null, attributes);
-            World.succeed(new GroupAdmin(world.admin()).update(Scope.ALL, group, change));
-            world.model.group(group).setKeyLimit(limit);
-            world.model.group(group).setMaxRetries(MANY_RETRIES);
+            Group changed = world.model.group(group);
+            Map<String, String> attributes = attributesOf(limit, maxRun);
+            Set<String> removed = new TreeSet<>(
+                    attributesOf(changed.keyLimit(), changed.maxRun()).keySet());
+            removed.removeAll(attributes.keySet());
+            World.succeed(new GroupAdmin(world.admin())
+                    .update(Scope.ALL, group, new GroupChange(MANY_RETRIES, null, attributes, removed)));
+            changed.setKeys(limit, maxRun);
+            changed.setMaxRetries(MANY_RETRIES);
         }
     }
 

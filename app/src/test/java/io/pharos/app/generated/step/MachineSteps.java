@@ -94,7 +94,11 @@ public final class MachineSteps {
             CatalogSteps.awaitCatchUp(world);
             for (Group group : world.model.groups()) {
                 World.succeed(new GroupAdmin(world.admin())
-                        .create(Scope.ALL, group.name(), group.maxRetries(), KeySteps.attributesOf(group.keyLimit())));
+                        .create(
+                                Scope.ALL,
+                                group.name(),
+                                group.maxRetries(),
+                                KeySteps.attributesOf(group.keyLimit(), group.maxRun())));
             }
             world.reconnect();
             world.settle();

@@ -2,6 +2,7 @@ package io.pharos.app.generated.step;
 
 import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.generated.client.JavaClient;
 import io.pharos.app.generated.model.QueueRef;
@@ -64,6 +65,7 @@ public final class MembershipSteps {
 
         @Override
         public void run(World world) {
+            new KeyMoves(world.admin()).retire(broker);
             Roster.read(world.admin()).set(broker, RosterEntry.State.RETIRED);
             if (returns) {
                 new StartBroker(broker).run(world);
@@ -92,6 +94,7 @@ public final class MembershipSteps {
         @Override
         public boolean isPossible(World world) {
             return world.hasTopic(topic())
+                    && !world.model.topic(topic()).hasSlots()
                     && world.clients.keyLayout(topic()).contains(queue)
                     && world.model.deferred().dueQueues(world.model.now()).isEmpty();
         }

@@ -2,6 +2,7 @@ package io.pharos.app.generated.step;
 
 import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.client.Popper;
+import io.pharos.app.generated.client.RawPopConsumer;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Lease;
@@ -9,16 +10,19 @@ import io.pharos.app.generated.model.Message;
 import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Queue;
 import io.pharos.app.generated.model.QueueRef;
+import io.pharos.app.generated.model.Response;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.model.Topic;
 import io.pharos.protocol.broker.PopMessage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What consumers do that pop. A pop stops the group's pull consumers first. */
 public final class PopSteps {
     private static final int INVISIBLE_MINUTES = 2;
+    private static final int LONGEST_RUN = 1_000;
 
     private PopSteps() {}
 
@@ -36,8 +40,13 @@ public final class PopSteps {
 
         private final int queueId;
         private final boolean takesTurns;
+        private List<Lease> carried = List.of();
 
         Popping(World world, String group, QueueRef ref, boolean namesNoQueue) {
+            this(world, group, ref, namesNoQueue, false);
+        }
+
+        Popping(World world, String group, QueueRef ref, boolean namesNoQueue, boolean isRaw) {
             this.world = world;
             this.group = world.model.group(group);
             this.ref = ref;
@@ -46,7 +55,9 @@ public final class PopSteps {
             List<Queue> all = world.model.topic(ref.topic()).queuesOn(ref.broker());
             queues = allQueues ? all : List.of(world.model.queue(ref));
             queueId = allQueues ? Popper.ALL_QUEUES : ref.id();
-            kind = allQueues ? world.clients.popperKind(this.group, world.model.topic(ref.topic())) : Clients.Kind.RAW;
+            kind = allQueues && !isRaw
+                    ? world.clients.popperKind(this.group, world.model.topic(ref.topic()))
+                    : Clients.Kind.RAW;
             client = world.clients.popper(kind, this.group, ref);
             unstarted = new ArrayList<>(all);
             unstarted.removeIf(queue -> this.group.position(queue) != null);
@@ -68,6 +79,9 @@ public final class PopSteps {
             do {
                 last = popOnce(max, invisibleMinutes);
                 followStart();
+                if (last.isEmpty() && group.waitsForMoves(topic()) && !visible().isEmpty()) {
+                    last = popAfterMove(max, invisibleMinutes);
+                }
                 check(last, max, invisibleMinutes);
                 acknowledgeSpared(last, exhausted);
                 all.addAll(last);
@@ -81,6 +95,30 @@ public final class PopSteps {
                 new ViewSteps.DescribeGroup(group.name()).run(world);
             }
             return all;
+        }
+
+        /** The next pop acknowledges these receipts. */
+        void carry(List<Lease> leases) {
+            carried = leases;
+        }
+
+        /** The valid acknowledgements count in any case. Unless the response confirms all, single ones find their results. */
+        private List<Delivery> request(int max, int invisibleMinutes) {
+            if (carried.isEmpty()) {
+                return client.pop(queueId, max, invisibleMinutes);
+            }
+            List<Lease> leases = carried;
+            carried = List.of();
+            RawPopConsumer.Carried response = world.popConsumer(group.name(), ref.topic(), ref.broker())
+                    .popAfter(leases.stream().map(Lease::delivery).toList(), queueId, max, invisibleMinutes);
+            boolean areAccepted = true;
+            for (Lease lease : leases) {
+                boolean isAccepted = response.areConfirmed() || client.acknowledge(lease.delivery());
+                areAccepted &= isAccepted && !lease.hasEnded();
+                lease.acknowledged(isAccepted, group.maxRun() > 1, world.model.now());
+            }
+            Rule.CARRIED_ACKS.check(response.areConfirmed() || !areAccepted, () -> "it has confirmed none");
+            return response.deliveries();
         }
 
         /** A message whose last attempt has lost its consumer comes alone, and the next such one waits for it. */
@@ -98,9 +136,20 @@ public final class PopSteps {
 
         /** A pop makes the broker move the retries that waited for pulls. One that does not wait may miss them. */
         private List<Delivery> popOnce(int max, int invisibleMinutes) {
-            List<Delivery> first = client.pop(queueId, max, invisibleMinutes);
+            List<Delivery> first = request(max, invisibleMinutes);
             world.cluster.settle();
             return first.isEmpty() && !dueRetries().isEmpty() ? client.pop(queueId, max, invisibleMinutes) : first;
+        }
+
+        /** A queue learns in the background that the earlier messages of its moved keys are finished. */
+        private List<Delivery> popAfterMove(int max, int invisibleMinutes) {
+            List<Delivery> deliveries = new ArrayList<>();
+            world.eventually(() -> {
+                deliveries.addAll(client.pop(queueId, max, invisibleMinutes));
+                Rule.POP.check(!deliveries.isEmpty(), () -> "the group still waits for " + visible());
+            });
+            world.cluster.settle();
+            return deliveries;
         }
 
         /** The order in which a pop takes several queues depends on the real time, unless they are priorities. */
@@ -134,6 +183,7 @@ public final class PopSteps {
                 int priority =
                         delivery.isFromRetryTopic() ? -1 : delivery.queue().id();
                 List<Message> left = group.visible(
+                        topic(),
                         queues.stream()
                                 .filter(queue -> queue.ref().id() > priority)
                                 .toList(),
@@ -152,8 +202,9 @@ public final class PopSteps {
                 boolean mayWaitForKey = takesTurns && group.hasUnacknowledged();
                 Rule.RETRY.check(mayWaitForKey || dueRetries().isEmpty(), () -> dueRetries() + " did not arrive");
             }
+            Response response = new Response(maxRun(max));
             for (Delivery delivery : deliveries) {
-                group.popped(queues, delivery, now + Model.minutes(invisibleMinutes), now);
+                group.popped(topic(), queues, delivery, response, now + Model.minutes(invisibleMinutes), now);
                 if (delivery.isFromRetryTopic()) {
                     Rule.RECEIPT.check(
                             client.acknowledge(delivery), () -> "the receipt of " + delivery + " was refused");
@@ -164,8 +215,22 @@ public final class PopSteps {
             }
         }
 
+        /** The table of runs in the manual. */
+        private int maxRun(int max) {
+            if (kind != Clients.Kind.RAW) {
+                return Math.max(1, group.maxRun());
+            }
+            int ofListener = group.maxRun() > 0 ? group.maxRun() : LONGEST_RUN;
+            return RawPopConsumer.isBulk(max) ? ofListener : 1;
+        }
+
         private List<Message> visible() {
-            return group.visible(queues, world.model.now());
+            boolean mayWaitForBroker = group.waitsForMoves(topic()) && !world.areAllUp();
+            return mayWaitForBroker ? List.of() : group.visible(topic(), queues, world.model.now());
+        }
+
+        private Topic topic() {
+            return world.model.topic(ref.topic());
         }
 
         private List<Message> dueRetries() {
@@ -184,7 +249,7 @@ public final class PopSteps {
         }
 
         void acknowledgeValid() {
-            group.receipts().stream()
+            oldestFirst(group).stream()
                     .filter(lease -> lease.isValid(world.model.now()))
                     .filter(lease ->
                             queues.contains(world.model.queue(lease.delivery().queue())))
@@ -192,12 +257,22 @@ public final class PopSteps {
         }
     }
 
+    /** The order in which a consumer must acknowledge a run. */
+    private static List<Lease> oldestFirst(Group group) {
+        List<Lease> leases = new ArrayList<>(group.receipts());
+        Collections.reverse(leases);
+        return leases;
+    }
+
     private static Popper holder(World world, String group, Lease lease) {
         return world.clients.holderOf(world.model.group(group), lease.delivery());
     }
 
     private static void acknowledge(World world, String group, Lease lease) {
-        lease.acknowledged(holder(world, group, lease).acknowledge(lease.delivery()), world.model.now());
+        lease.acknowledged(
+                holder(world, group, lease).acknowledge(lease.delivery()),
+                world.model.group(group).maxRun() > 1,
+                world.model.now());
     }
 
     /** A step with one of a group's receipts, valid or not. */
@@ -247,6 +322,42 @@ public final class PopSteps {
         }
     }
 
+    /** A pop that acknowledges the oldest open receipts, valid or not, that raw requests have from its topic and broker group. */
+    public record PopWithAcks(String group, QueueRef queue, int acks, int max) implements Step.Reading {
+        @Override
+        public String sentence() {
+            return "Group " + group + " pops up to " + max + " from " + queue + ", and acknowledges up to " + acks
+                    + " earlier messages in that request";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.hasGroup(group)
+                    && world.isRouted(queue)
+                    && !finished(world).isEmpty();
+        }
+
+        private List<Lease> finished(World world) {
+            return oldestFirst(world.model.group(group)).stream()
+                    .filter(lease -> !lease.hasEnded()
+                            && origin(lease).equals(List.of(Clients.Kind.RAW, queue.topic(), queue.broker())))
+                    .limit(acks)
+                    .toList();
+        }
+
+        @Override
+        public void run(World world) {
+            Popping popping = new Popping(world, group, queue, false, true);
+            popping.carry(finished(world));
+            popping.pop(max, INVISIBLE_MINUTES);
+        }
+    }
+
+    private static List<Object> origin(Lease lease) {
+        QueueRef queue = lease.delivery().queue();
+        return List.of(Clients.kindOf(lease.delivery()), queue.topic(), queue.broker());
+    }
+
     /** An acknowledgement that other steps have come before. */
     public record Acknowledge(String group, int age) implements WithReceipt {
         @Override
@@ -270,19 +381,15 @@ public final class PopSteps {
         @Override
         public void run(World world) {
             Lease picked = lease(world);
-            List<Lease> leases = world.model.group(group).receipts().stream()
+            List<Lease> leases = oldestFirst(world.model.group(group)).stream()
                     .filter(lease -> origin(lease).equals(origin(picked)))
                     .toList();
             List<Boolean> results = holder(world, group, picked)
                     .acknowledgeAll(leases.stream().map(Lease::delivery).toList());
             for (int i = 0; i < leases.size(); i++) {
-                leases.get(i).acknowledged(results.get(i), world.model.now());
+                leases.get(i)
+                        .acknowledged(results.get(i), world.model.group(group).maxRun() > 1, world.model.now());
             }
-        }
-
-        private static List<Object> origin(Lease lease) {
-            QueueRef queue = lease.delivery().queue();
-            return List.of(Clients.kindOf(lease.delivery()), queue.topic(), queue.broker());
         }
     }
 

@@ -67,6 +67,11 @@ public final class ProducerSteps {
         }
 
         @Override
+        public boolean isPossible(World world) {
+            return ToQueue.super.isPossible(world) && world.clients.canCompareReceipts(topic());
+        }
+
+        @Override
         public void run(World world) {
             sendOne(world, queue, Send.Timing.NOW, 0, idempotencyKey);
         }

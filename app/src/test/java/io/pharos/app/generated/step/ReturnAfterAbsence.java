@@ -6,6 +6,7 @@ import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicPurge;
 import io.pharos.app.generated.cluster.Outage;
@@ -60,6 +61,7 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
     }
 
     private void changeCluster(World world, String value) {
+        new KeyMoves(world.admin()).retire(BROKER);
         Roster.read(world.admin()).remove(BROKER);
         World.succeed(new ConfigAdmin(world.admin()).setOnBrokers(Scope.ALL, Map.of(SETTING, value)));
         if (world.model.user() != null) {

@@ -110,8 +110,7 @@ public final class TopicSteps {
         public void run(World world) {
             TopicChange change = new TopicChange(queues, queues, null, null, Map.of());
             World.succeed(new TopicAdmin(world.admin()).update(Scope.ALL, topic, change));
-            Topic.Settings old = world.model.topic(topic).settings();
-            world.model.topic(topic).change(old.withQueues(queues), world.model.now());
+            world.model.resize(world.model.topic(topic), queues);
         }
     }
 

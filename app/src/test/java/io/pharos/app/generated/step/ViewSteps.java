@@ -225,8 +225,9 @@ public final class ViewSteps {
                     .filter(each -> !each.isFromRetryTopic())
                     .map(Delivery::message)
                     .toList();
-            List<Message> visible =
-                    world.model.group(group).visible(List.of(world.model.queue(queue)), world.model.now());
+            List<Message> visible = world.model
+                    .group(group)
+                    .visible(world.model.topic(queue.topic()), List.of(world.model.queue(queue)), world.model.now());
             // A read ends where tiered storage does.
             boolean isWhole =
                     all.isEmpty() || (all.size() < PopMessage.MAX_MESSAGES && !world.cluster.has(Settings.TIER));

@@ -238,6 +238,7 @@ public final class World implements AutoCloseable {
         }
         cluster.settle();
         for (Group group : model.groups()) {
+            group.mayHaveForgottenRuns();
             for (Member member : group.members().values()) {
                 member.reconnected();
                 heartbeat(group, member);
