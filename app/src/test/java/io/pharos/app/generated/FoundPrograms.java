@@ -130,6 +130,15 @@ final class FoundPrograms {
                     new QueryOffset(GROUP, QUEUE),
                     new DescribeGroup(GROUP)),
             twoGroups(
+                    "a lost pop consumer uses no last attempt, although its group has pulled meanwhile",
+                    new UseClient(Clients.Kind.GRPC),
+                    new SetMaxRetries(GROUP, 0),
+                    SEND,
+                    new Pop(GROUP, QUEUE, true, 32, false),
+                    new Pull(GROUP, 1, new QueueRef(TOPIC, "a", 0), 32, false),
+                    POP,
+                    new StartBroker("b")),
+            twoGroups(
                     "deduplication follows the keys of a topic that is created on a further broker group",
                     new SetDedupWindow(TOPIC, 10),
                     SEND,

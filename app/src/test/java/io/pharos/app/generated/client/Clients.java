@@ -5,7 +5,6 @@ import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.model.Deferred;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Group;
-import io.pharos.app.generated.model.Lease;
 import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Queue;
 import io.pharos.app.generated.model.QueueRef;
@@ -213,6 +212,6 @@ public final class Clients implements AutoCloseable {
     }
 
     private void consumersLost() {
-        model.groups().forEach(group -> group.receipts().forEach(Lease::consumerLost));
+        model.groups().forEach(Group::consumersLost);
     }
 }

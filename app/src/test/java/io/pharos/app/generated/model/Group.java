@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A consumer group. One that is deleted and created again is another object. */
 public final class Group {
@@ -94,7 +95,17 @@ public final class Group {
 
     /** A master keeps runs only in memory, and only for one rule. */
     public void mayHaveForgottenRuns() {
-        positions.values().forEach(Position::mayHaveForgottenRuns);
+        leases().forEach(Lease::mayBeForgotten);
+    }
+
+    /** The connections of its pop consumers have closed. */
+    public void consumersLost() {
+        leases().forEach(Lease::consumerLost);
+    }
+
+    /** Its unacknowledged messages, also those whose receipts its consumer has dropped. */
+    private Stream<Lease> leases() {
+        return positions.values().stream().flatMap(Position::leases);
     }
 
     /** Whether it has keys, or is still owed messages that have waited for them. Its pops then read all queues. */

@@ -85,7 +85,7 @@ public final class Lease {
     }
 
     /** The connection of its consumer has closed. */
-    public void consumerLost() {
+    void consumerLost() {
         hasLostConsumer = true;
     }
 
@@ -120,7 +120,7 @@ public final class Lease {
                     () -> delivery + " was acknowledged before an earlier message of its run");
         }
         boolean mayBeRefused =
-                overtakes || (mayBeForgotten && hasMaxRun && position.hasLease(other -> other.precedes(this)));
+                overtakes || (mayBeForgotten && hasMaxRun && position.leases().anyMatch(other -> other.precedes(this)));
         if ((succeeded || !mayBeRefused) && checkValid(succeeded, now)) {
             state = State.ACKNOWLEDGED;
             position.finish(this);

@@ -5,7 +5,6 @@ import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -89,12 +88,8 @@ public final class Position {
         return next > offset();
     }
 
-    boolean hasLease(Predicate<Lease> condition) {
-        return leases.values().stream().anyMatch(condition);
-    }
-
-    void mayHaveForgottenRuns() {
-        leases.values().forEach(Lease::mayBeForgotten);
+    Stream<Lease> leases() {
+        return leases.values().stream();
     }
 
     boolean hasPassedOver() {
