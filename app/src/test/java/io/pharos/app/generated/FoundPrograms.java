@@ -9,6 +9,7 @@ import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.KeySteps;
+import io.pharos.app.generated.step.LiteSteps;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
@@ -129,6 +130,15 @@ final class FoundPrograms {
                     POP_ONE,
                     new QueryOffset(GROUP, QUEUE),
                     new DescribeGroup(GROUP)),
+            single(
+                    "a lite consumer that has stopped uses no last attempt",
+                    new LiteSteps.CreateLite(false, true, 0),
+                    new LiteSteps.SendLite(LiteSteps.NAMES.get(0), 2),
+                    new LiteSteps.Subscribe(1, LiteSteps.NAMES.get(0)),
+                    new LiteSteps.PopLite(1, 3, false),
+                    new Advance(2),
+                    new LiteSteps.LiteConsumerIdles(),
+                    new LiteSteps.PopLite(1, 3, false)),
             twoGroups(
                     "a lost pop consumer uses no last attempt, although its group has pulled meanwhile",
                     new UseClient(Clients.Kind.GRPC),

@@ -258,6 +258,7 @@ public final class LiteSteps {
             GroupAdmin.Group described = World.complete(new GroupAdmin(world.admin()).describe(SCOPE, GROUP));
             Rule.HEALTH.expect("the findings", described.findings(), List.of());
             consumer.stop(List.of(PARENT.broker()));
+            world.model.liteGroup().consumersLost();
         }
     }
 

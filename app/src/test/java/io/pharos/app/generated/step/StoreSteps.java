@@ -78,9 +78,13 @@ public final class StoreSteps {
                     + " new messages in " + queue + ", and the disk returns";
         }
 
+        /** A secured broker with a new store serves nobody while a group that may have its users is down. */
         @Override
         public boolean isPossible(World world) {
-            return world.hasGroup(group) && world.isRouted(queue) && !world.cluster.has(Settings.TIER);
+            return world.hasGroup(group)
+                    && world.isRouted(queue)
+                    && !world.cluster.has(Settings.TIER)
+                    && (world.areAllUp() || !world.cluster.has(Settings.USERS));
         }
 
         @Override
