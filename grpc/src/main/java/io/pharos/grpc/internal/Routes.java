@@ -139,9 +139,16 @@ final class Routes {
         return CompletableFuture.allOf(masters.toArray(CompletableFuture<?>[]::new))
                 .thenCombine(endpoints.excludedFrom(route, topic), (all, excluded) -> {
                     targets.routeQueried(topic, route, excluded);
-                    return masters.stream()
+                    List<Master> usable = masters.stream()
                             .flatMap(master -> master.join().stream())
                             .toList();
+                    if (usable.isEmpty()
+                            && route.queues().stream().anyMatch(queues -> !excluded.contains(queues.brokerName()))) {
+                        throw new ApiException(
+                                Code.INTERNAL_SERVER_ERROR,
+                                "no master of topic[" + topic + "] responds; try again, or run 'pharos doctor'");
+                    }
+                    return usable;
                 });
     }
 

@@ -39,13 +39,18 @@ import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.Registration;
+import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -159,6 +164,34 @@ class SeveralBrokersTest {
         }
 
         assertThat(stored(a)).isOne();
+    }
+
+    @Test
+    void aTopicWhoseMasterDoesNotRespondIsNotReportedAsMissing() throws Exception {
+        start();
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + unresponsive.getLocalPort();
+            TopicConfig topic = new TopicConfig("Far", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of());
+            Registration registration =
+                    new Registration(new DataVersion(0, 1, 1), Map.of("Far", topic), Map.of(), null);
+            ByteBuffer body = ByteBuffer.wrap(RegistrationCodec.encodePlain(registration, 0));
+            RegisterBroker register =
+                    new RegisterBroker("c", address, "DefaultCluster", address, 0, null, false, false, 0, null, body);
+            assertThat(a.broker
+                            .core()
+                            .cluster()
+                            .callAsBroker(names.address(), register, MINUTE)
+                            .join()
+                            .code())
+                    .isZero();
+            cluster.awaitRoute("Far", 1);
+
+            QueryRouteRequest query = QueryRouteRequest.newBuilder()
+                    .setTopic(GrpcRig.resource("Far"))
+                    .build();
+            assertStatus(
+                    stub(a.connect("client")).queryRoute(query).getStatus(), Code.INTERNAL_SERVER_ERROR, "no master");
+        }
     }
 
     /** Returns once b has seen the fence in a route, because a send waits only briefly for its own lookup. */
