@@ -86,17 +86,16 @@ public final class ClusterCatalog {
         Map<BrokerClient, GetCatalogStatus.Status> statuses = responses.value();
         Optional<String> unable = Stream.concat(
                         responses.failures().stream()
-                                .map(failure -> failure.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
-                                        ? failure.target() + " runs Apache RocketMQ or Pharos before 1.3"
-                                        : failure.detail()),
+                                .filter(failure -> failure.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
+                                .map(failure -> failure.target() + " runs Apache RocketMQ or Pharos before 1.3"),
                         statuses.entrySet().stream()
                                 .filter(status -> !status.getValue().enabled())
                                 .map(
                                         status -> status.getKey().name()
                                                 + " has a replica before Pharos 1.3, or authenticates without innerClientAuthenticationCredentials"))
                 .findFirst();
-        if (unable.isPresent()) {
-            return new ClusterCatalog(survey, Map.of(), unable.get());
+        if (unable.isPresent() || !responses.failures().isEmpty()) {
+            return new ClusterCatalog(survey, Map.of(), unable.orElse(null));
         }
         if (running.size() > 1
                 && (!areEqual(statuses)
@@ -120,7 +119,7 @@ public final class ClusterCatalog {
         return new ClusterCatalog(survey, isActive ? statuses : Map.of(), obstacle);
     }
 
-    /** Why the catalog is not active for all running groups; empty if it is, or if the cluster needs none. */
+    /** Why the catalog is not active for all running groups; empty if it is, if the cluster needs none, or if a master has not told. */
     public Optional<String> obstacle() {
         return Optional.ofNullable(obstacle);
     }
