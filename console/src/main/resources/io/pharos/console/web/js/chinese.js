@@ -237,7 +237,7 @@ export const chinese = {
     "Dead letters": "死信",
     "Dead letters that can no longer be resent: {0}. The first is shown below.":
         "将无法再重发的死信：{0} 条。下方显示第一条。",
-    "Dead letters that the group receives again: {0}.": "消费组将再次收到的死信：{0} 条。",
+    "Dead letters that the group receives again: {0}.": "消费者组将再次收到的死信：{0} 条。",
     Cause: "失败原因",
     Export: "导出",
     "Drop selected": "丢弃所选",
@@ -375,7 +375,7 @@ export const chinese = {
     "Oldest unconsumed message": "最早未消费消息",
     Online: "在线",
     "Only an operator can make changes.": "只有操作员可以进行修改。",
-    "Only group {0} receives this message again.": "只有消费组 {0} 会再次收到这条消息。",
+    "Only group {0} receives this message again.": "只有消费者组 {0} 会再次收到这条消息。",
     Open: "打开",
     operator: "操作员",
     "Optional.": "可选。",

@@ -203,7 +203,9 @@ export function Group({ name, tab }) {
     const badges = current && [
         groupStatus(current.members.length, current.findings.length, complete, current.paused),
         current.ordered && badge("info", t("Ordered group")),
-        ...Object.entries(current.attributes).map(([key, value]) => badge("plain", `${key}=${value}`)),
+        ...Object.entries(current.attributes)
+            .filter(([key]) => key !== "consume.paused")
+            .map(([key, value]) => badge("plain", `${key}=${value}`)),
     ];
     return page({ title: name, parent: [t("Consumer groups"), "/groups"], badges, actions }, loaded(resource, content));
 }

@@ -109,7 +109,8 @@ export function Overview() {
     const content = ({ cluster }) => {
         const nameServers = cluster.nameServers.filter((server) => server.brokers !== null).length;
         const replicas = cluster.brokers.flatMap((broker) => broker.replicas);
-        const brokers = replicas.filter((replica) => replica.stats).length;
+        // A broker that denies this user its statistics is running.
+        const brokers = replicas.filter(({ stats, state }) => stats || state === "denied").length;
         return [
             stats([
                 [t("Name servers online"), nameServers, `/ ${cluster.nameServers.length}`],
