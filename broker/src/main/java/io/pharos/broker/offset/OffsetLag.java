@@ -71,12 +71,11 @@ record OffsetLag(Offsets offsets, Queues queues, Directory directory, LagFacts f
     @Override
     public boolean hasLeft(String group, String topic) {
         Set<String> subscribed = directory.subscribed(group);
+        if (subscribed.isEmpty() || subscribed.contains(topic) || topic.equals(Names.RETRY + group)) {
+            return false;
+        }
         String origin = originOf(group, topic);
-        return !subscribed.isEmpty()
-                && !topic.equals(Names.RETRY + group)
-                && !subscribed.contains(topic)
-                && !subscribed.contains(origin)
-                && !facts.pops().isPopping(group, origin);
+        return !subscribed.contains(origin) && !facts.pops().isPopping(group, origin);
     }
 
     /** The topic whose pop retries a topic holds, or else that topic. */

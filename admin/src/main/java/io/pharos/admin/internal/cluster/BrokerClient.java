@@ -31,6 +31,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetStalls;
+import io.pharos.protocol.internal.group.ListGroupLags;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.KvTable;
@@ -159,6 +160,15 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
 
     public Map<String, GroupConfig> groups() {
         return groupTable().groups();
+    }
+
+    /** Empty for Apache RocketMQ and Pharos before 1.3, which need requests for each group. */
+    public Optional<List<ListGroupLags.Group>> groupLags() {
+        return client.find(
+                ref.address(),
+                new ListGroupLags(),
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                ListGroupLags::decodeGroups);
     }
 
     public OffsetTable offsets() {

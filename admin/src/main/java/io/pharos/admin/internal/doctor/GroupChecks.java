@@ -14,6 +14,7 @@ import io.pharos.protocol.broker.GetConsumerRunningInfo;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.group.ListGroupLags;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.refusal.KnownRemarks;
 import io.pharos.protocol.route.Names;
@@ -21,8 +22,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,8 +41,17 @@ final class GroupChecks {
         List<Finding> findings = new ArrayList<>();
         Map<String, GroupConfig> groups = broker.groups();
         groups.values().stream().filter(GroupPause::isPaused).forEach(group -> findings.add(paused(group.name())));
-        Map<String, ConsumerConnections> online = broker.onlineGroups(groups.keySet());
-        findings.addAll(PopChecks.examine(broker, online.keySet()));
+        Optional<List<ListGroupLags.Group>> listed = broker.groupLags();
+        Map<String, ConsumerConnections> online =
+                broker.onlineGroups(listed.map(all -> namesOf(all, group -> group.online() != null && isSuspect(group)))
+                        .orElse(groups.keySet()));
+        Set<String> withFindings = listed.map(all -> namesOf(all, ListGroupLags.Group::hasFindings))
+                .orElse(null);
+        findings.addAll(PopChecks.examine(
+                broker,
+                groups,
+                listed.map(all -> namesOf(all, group -> group.online() != null)).orElse(online.keySet()),
+                group -> withFindings == null || withFindings.contains(group)));
         if (reportsFindings) {
             broker.client()
                     .map(online.keySet(), group -> leftTopics(broker, group))
@@ -73,6 +85,18 @@ final class GroupChecks {
             }
         });
         return findings;
+    }
+
+    private static Set<String> namesOf(List<ListGroupLags.Group> groups, Predicate<ListGroupLags.Group> selected) {
+        return groups.stream().filter(selected).map(ListGroupLags.Group::name).collect(Collectors.toSet());
+    }
+
+    /** Only such a group costs further requests. */
+    private static boolean isSuspect(ListGroupLags.Group group) {
+        List<String> ids = requireNonNull(group.online()).clientIds();
+        return group.hasFindings()
+                || Set.copyOf(ids).size() < ids.size()
+                || group.topics().stream().anyMatch(topic -> topic.left() && topic.unconsumed() > 0);
     }
 
     private static Finding paused(String group) {

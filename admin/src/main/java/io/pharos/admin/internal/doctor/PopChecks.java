@@ -12,22 +12,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Checks the groups that pop from one broker. */
 final class PopChecks {
     private PopChecks() {}
 
     /** {@code online} are the groups with members at this master, whose progress {@link GroupChecks} checks. */
-    static List<Finding> examine(BrokerClient broker, Set<String> online) {
+    static List<Finding> examine(
+            BrokerClient broker, Map<String, GroupConfig> groups, Set<String> online, Predicate<String> mayBeStalled) {
         List<Finding> findings = new ArrayList<>();
         PopMembers.read(broker.client(), broker.ref().address()).ifPresent(answer -> {
             answer.unordered()
                     .forEach(read -> findings.add(
                             new Finding(Finding.Check.UNORDERED_GROUP, read.group(), read.problem(), read.remedy())));
-            Map<String, GroupConfig> groups = broker.groups();
+
+            Set<String> active = Set.copyOf(answer.activeGroups());
             groups.values().stream()
-                    .filter(group -> online.contains(group.name())
-                            || answer.activeGroups().contains(group.name()))
+                    .filter(group -> online.contains(group.name()) || active.contains(group.name()))
                     .flatMap(group -> TopicKeys.read(broker, LaneInheritance.apply(group, groups::get)).stream())
                     .forEach(topic -> topic.findings()
                             .forEach(found -> findings.add(new Finding(
@@ -36,7 +38,7 @@ final class PopChecks {
                                     found.problem(),
                                     requireNonNull(found.remedy())))));
             List<String> others = answer.activeGroups().stream()
-                    .filter(group -> !online.contains(group))
+                    .filter(group -> !online.contains(group) && mayBeStalled.test(group))
                     .sorted()
                     .toList();
             broker.client()

@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,15 +112,17 @@ public final class GroupAdmin {
                 GroupAdmin::summary);
     }
 
-    /** The sorted names of all groups. Unlike a list, it costs no request for each group. */
+    /** The sorted names of all groups. It costs no request for each group on any broker. */
     public Partial<List<String>> names(Scope scope) {
         return Survey.of(
                         client,
                         scope,
-                        broker -> Stream.concat(
+                        broker -> broker.groupLags()
+                                .map(all -> all.stream().map(ListGroupLags.Group::name))
+                                .orElseGet(() -> Stream.concat(
                                         broker.groups().keySet().stream(),
                                         broker.offsets().entries().keySet().stream()
-                                                .map(GroupTopic::group))
+                                                .map(GroupTopic::group)))
                                 .toList())
                 .map(all -> all.values().stream()
                         .flatMap(List::stream)
@@ -293,31 +296,35 @@ public final class GroupAdmin {
                 .toList());
     }
 
-    /** One request has the lag of all groups. Apache RocketMQ and Pharos before 1.3 need one for each. */
     private BrokerView listView(BrokerClient broker, Predicate<String> selected) {
-        return client.find(
-                        broker.ref().address(),
-                        new ListGroupLags(),
-                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                        ListGroupLags::decodeGroups)
-                .map(listed ->
-                        view(broker, GroupState.read(broker, selected, listed), BrokerLag.ofTopics(broker, listed)))
+        return broker.groupLags()
+                .map(all -> all.stream()
+                        .filter(group -> selected.test(group.name()))
+                        .toList())
+                .map(listed -> view(
+                        broker,
+                        GroupState.of(broker, listed),
+                        BrokerLag.ofTopics(broker, listed),
+                        listed.stream()
+                                .filter(ListGroupLags.Group::hasFindings)
+                                .map(ListGroupLags.Group::name)
+                                .collect(Collectors.toSet())::contains))
                 .orElseGet(() -> view(broker, selected));
     }
 
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {
         GroupState state = GroupState.read(broker, selected);
-        return view(broker, state, BrokerLag.read(broker, state));
+        return view(broker, state, BrokerLag.read(broker, state), group -> true);
     }
 
-    private BrokerView view(BrokerClient broker, GroupState state, BrokerLag lag) {
+    private BrokerView view(BrokerClient broker, GroupState state, BrokerLag lag, Predicate<String> mayHaveFindings) {
         PopMembers pops = PopMembers.read(broker);
         Set<String> popping = Set.copyOf(pops.activeGroups());
         List<String> running = state.groups().stream()
                 .filter(group -> state.online().containsKey(group) || popping.contains(group))
                 .toList();
         Map<String, List<GroupFinding>> findings = client.map(
-                running,
+                running.stream().filter(mayHaveFindings).toList(),
                 group -> GroupFinding.read(broker, group, state.online().get(group)));
         Map<String, Long> liteLag = liteLag(broker, state);
         return new BrokerView(

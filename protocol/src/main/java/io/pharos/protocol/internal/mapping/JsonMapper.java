@@ -153,7 +153,7 @@ public final class JsonMapper {
         }
         for (Component component : components) {
             Object value = component.valueIn(record);
-            if (value != null && component.field().inline()) {
+            if (value != null && component.inline()) {
                 writeMembers(value, json);
             } else if (value != null) {
                 json.writeFieldName(component.name());

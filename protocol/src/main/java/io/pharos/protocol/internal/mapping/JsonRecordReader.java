@@ -37,7 +37,7 @@ record JsonRecordReader(String what, boolean strict, Map<Object, JsonMapper.Code
 
     private static @Nullable Component find(Class<?> type, String name) {
         for (Component component : RecordType.of(type).components()) {
-            boolean inline = component.type().isRecord() && component.field().inline();
+            boolean inline = component.inline() && component.type().isRecord();
             Component found = inline ? find(component.type(), name) : component;
             if (found != null && found.name().equals(name)) {
                 return found;
@@ -52,7 +52,7 @@ record JsonRecordReader(String what, boolean strict, Map<Object, JsonMapper.Code
             return codec.reader().from(json);
         }
         Object value = json.currentToken() == JsonToken.VALUE_NULL ? null : read(json, component.genericType());
-        int max = component.field().maxLength();
+        int max = component.maxLength();
         if (value instanceof String text && text.length() > max) {
             throw Json.refused(
                     what, component.name() + " has " + text.length() + " characters; at most " + max + " are allowed");
@@ -125,8 +125,7 @@ record JsonRecordReader(String what, boolean strict, Map<Object, JsonMapper.Code
         RecordType record = RecordType.of(type);
         List<@Nullable Object> values = new ArrayList<>();
         for (Component component : record.components()) {
-            Object value =
-                    component.field().inline() ? create(component.type(), members) : members.get(component.name());
+            Object value = component.inline() ? create(component.type(), members) : members.get(component.name());
             values.add(value != null || component.nullable() ? value : absent(component));
         }
         return record.create(values);

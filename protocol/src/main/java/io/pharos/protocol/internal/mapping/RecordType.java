@@ -25,8 +25,16 @@ record RecordType(List<Component> components, Constructor<?> constructor) {
         static final Field FIELD = Defaults.class.getRecordComponents()[0].getAnnotation(Field.class);
     }
 
-    /** A component with its name on the wire. */
-    record Component(String name, Class<?> type, Type genericType, boolean nullable, Field field, Method accessor) {
+    /** A component with its name on the wire. Each call of an annotation goes through a proxy, so its frequent values are copied. */
+    record Component(
+            String name,
+            Class<?> type,
+            Type genericType,
+            boolean nullable,
+            Field field,
+            boolean inline,
+            int maxLength,
+            Method accessor) {
         /** Returns the value to write, or null to leave the component out. */
         @Nullable
         Object valueIn(Object record) {
@@ -63,6 +71,8 @@ record RecordType(List<Component> components, Constructor<?> constructor) {
                     declared.getGenericType(),
                     declared.getAnnotatedType().isAnnotationPresent(Nullable.class),
                     field,
+                    field.inline(),
+                    field.maxLength(),
                     declared.getAccessor()));
         }
         try {

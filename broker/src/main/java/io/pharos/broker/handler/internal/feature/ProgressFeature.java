@@ -26,7 +26,6 @@ import io.pharos.broker.offset.Resetter;
 import io.pharos.broker.offset.internal.ConfirmedCommits;
 import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.offset.internal.LagFacts;
-import io.pharos.broker.offset.internal.feature.LagAges;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.pull.Pulling;
 import io.pharos.broker.request.internal.Action;
@@ -54,8 +53,6 @@ import io.pharos.protocol.internal.group.ListGroupLags;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -73,6 +70,7 @@ public final class ProgressFeature implements Feature {
     private final Clock clock;
     private final ExtensionPoint<LagFacts.Pops> pops = new ExtensionPoint<>(LagFacts.Pops.class);
     private final ExtensionPoint<LagFacts.Shares> shares = new ExtensionPoint<>(LagFacts.Shares.class);
+    private final ExtensionPoint<GroupList.Stalls> stalls = new ExtensionPoint<>(GroupList.Stalls.class);
     private final Reports reports;
     private final Scheduler timer;
     private final Executor background;
@@ -164,6 +162,7 @@ public final class ProgressFeature implements Feature {
     private void showLag(Contributions broker) {
         broker.extensionPoint(pops);
         broker.extensionPoint(shares);
+        broker.extensionPoint(stalls);
         broker.metrics(metrics -> offsetsFeature.showLag(metrics, lag(), clock));
         broker.requests(
                         query(GetGroupLag.SPEC).onGroupAndNamedTopic(GetGroupLag::group, GetGroupLag::topic),
@@ -188,29 +187,9 @@ public final class ProgressFeature implements Feature {
     }
 
     private Reply allLags() {
-        Set<String> names = new HashSet<>(groups.all().keySet());
-        names.addAll(lag().groupsWithOffsets());
-        LagAges ages = offsetsFeature.ages(clock);
-        return Reply.ok(ListGroupLags.encode(
-                names.stream().map(group -> summaryOf(group, ages)).toList()));
-    }
-
-    private ListGroupLags.Group summaryOf(String group, LagAges ages) {
-        List<ListGroupLags.Topic> topics = new ArrayList<>();
-        long ageMillis = -1;
-        for (String topic : lag().topicsOf(group)) {
-            List<GetGroupLag.Queue> read = lag().of(group, topic).stream()
-                    .filter(queue -> queue.state() != GetGroupLag.State.REMOVED)
-                    .toList();
-            if (!read.isEmpty()) {
-                topics.add(new ListGroupLags.Topic(
-                        topic,
-                        read.get(0).state() == GetGroupLag.State.LEFT,
-                        read.stream().mapToLong(GetGroupLag.Queue::unconsumed).sum()));
-                ageMillis = Math.max(ageMillis, ages.oldestMillis(read));
-            }
-        }
-        return new ListGroupLags.Group(group, clients.registry().group(group) != null, ageMillis, topics);
+        GroupList list =
+                new GroupList(groups, clients, lag(), offsetsFeature.ages(clock), stalls.orElse(group -> false));
+        return Reply.ok(ListGroupLags.encode(list.all()));
     }
 
     public GroupLag lag() {

@@ -105,6 +105,7 @@ public final class StallsFeature implements Feature {
                                 isPaused(request.group())
                                         ? List.of()
                                         : found.getOrDefault(request.group(), List.of())))));
+        broker.extend(GroupList.Stalls.class, group -> found.containsKey(group));
         broker.metrics(metrics -> metrics.gauge(
                 "pharos_stalled_queues",
                 "Queues in which a group's running consumers make no progress.",
