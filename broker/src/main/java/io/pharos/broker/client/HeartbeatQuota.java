@@ -1,6 +1,7 @@
 package io.pharos.broker.client;
 
 import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
@@ -30,11 +31,15 @@ final class HeartbeatQuota {
      * @param maxBytes the limit for all clients; the clients of one host may use half of it
      */
     HeartbeatQuota(long maxBytes) {
-        hosts = new HostTotals(maxBytes / 2, maxBytes);
+        hosts = new HostTotals(
+                new TableLimit.Description(
+                        "heartbeats", "bytes of heartbeat data", "name fewer groups and topics, or raise PHAROS_HEAP"),
+                maxBytes / 2,
+                maxBytes);
     }
 
     void limitBy(MemoryAccount account) {
-        memory = account.countBy(hosts::total);
+        memory = hosts.countIn(account);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.pharos.broker.client;
 import io.pharos.base.Clock;
 import io.pharos.broker.client.internal.LockOwners;
 import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.protocol.broker.LockQueues;
 import io.pharos.protocol.broker.MessageQueue;
@@ -48,7 +49,11 @@ public final class QueueLocks {
     /** How many locks a connection has, by group. */
     private final Map<Long, Map<String, Integer>> byConnection = new HashMap<>();
 
-    private final HostTotals hosts = new HostTotals(MAX_LOCKS_PER_HOST, MAX_LOCKS);
+    private final HostTotals hosts = new HostTotals(
+            new TableLimit.Description(
+                    "queue_locks", "queue locks", "let fewer groups consume in order, or add a broker group"),
+            MAX_LOCKS_PER_HOST,
+            MAX_LOCKS);
     private final MemoryAccount memory;
 
     /** Groups that may have orphaned locks. */
@@ -83,7 +88,7 @@ public final class QueueLocks {
             Function<String, @Nullable TopicConfig> topics,
             boolean releaseOnDisconnect,
             MemoryAccount account) {
-        memory = account.countBy(hosts::total);
+        memory = hosts.countIn(account);
         this.releaseOnDisconnect = releaseOnDisconnect;
         this.clock = clock;
         this.topics = topics;

@@ -19,6 +19,7 @@ import io.pharos.broker.position.internal.Starts;
 import io.pharos.broker.position.internal.SubscriptionTime;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -212,6 +214,25 @@ final class GroupPositions implements Positions {
             staleCommits.rejected(caller, offset);
         }
         return validTo;
+    }
+
+    /** Counts the offsets that an operator is about to set, or throws if they exceed the group's share. */
+    void reserve(String group, Map<GroupTopic, SortedMap<Integer, Long>> targets) {
+        long more = 0;
+        long newTopics = 0;
+        for (Map.Entry<GroupTopic, SortedMap<Integer, Long>> topic : targets.entrySet()) {
+            Progress known = table.find(topic.getKey());
+            more += topic.getValue().keySet().stream()
+                    .filter(queueId -> known == null || !known.contains(queueId))
+                    .count();
+            newTopics += known == null ? 1 : 0;
+        }
+        if (!quota.tryAddAll(group, more, newTopics)) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR,
+                    more + " new offsets of group[" + Quoted.bounded(group) + "] refused: this broker stores "
+                            + quota.usage(group) + "; delete unused groups and topics, or give it more PHAROS_HEAP");
+        }
     }
 
     CommitResult commit(GroupTopic key, int queueId, Claim claim) {

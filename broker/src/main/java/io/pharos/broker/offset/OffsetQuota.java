@@ -78,6 +78,21 @@ final class OffsetQuota {
         return true;
     }
 
+    /** Counts the offsets that a reset or a copy adds. Returns false when they would exceed a limit. */
+    boolean tryAddAll(String group, long more, long newSubscriptions) {
+        boolean fits = more == 0
+                || (offsetLimit.hasRoomFor(group, more)
+                        && subscriptionLimit.hasRoomFor(group, newSubscriptions)
+                        && memory.hasRoomFor(
+                                Math.max(more, newSubscriptions * OFFSETS_PER_SUBSCRIPTION),
+                                offsetLimit.usedBy(group)));
+        if (fits) {
+            offsets.addAndGet(more);
+            offsetsByGroup.add(group, more);
+        }
+        return fits;
+    }
+
     /** Whether one more start fits beside this many. */
     boolean hasRoomForStart(int recorded) {
         return recorded < maxSubscriptions && memory.hasRoomFor(OFFSETS_PER_START);

@@ -350,6 +350,11 @@ public final class Offsets {
         pops().offsetsReset(group, topic);
     }
 
+    /** Call it before a reset that may add offsets. Throws code 1 if they exceed the group's share. */
+    void reserve(String group, String topic, SortedMap<Integer, Long> targets) {
+        positions.reserve(group, Map.of(new GroupTopic(group, topic).checked(), targets));
+    }
+
     /** Returns the target of a pending reset; empty if there is none. */
     public OptionalLong findReset(String group, String topic, int queueId) {
         Position position = position(group, topic, queueId);
@@ -371,6 +376,7 @@ public final class Offsets {
             }
         }
         if (!copies.isEmpty()) {
+            positions.reserve(to, copies);
             copies.keySet().forEach(key -> pops().forget(to, key.topic()));
             store("copy to group[" + Quoted.bounded(to) + "]", copies, Progress::replace);
             forgetStarts(copies.keySet());

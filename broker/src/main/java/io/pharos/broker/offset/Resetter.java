@@ -63,6 +63,7 @@ public final class Resetter {
                     ResponseCode.SYSTEM_ERROR,
                     "No queues to reset: topic[" + Quoted.bounded(topic.name()) + "] has none to read from");
         }
+        offsets.reserve(group, topic.name(), targets);
         offsets.reset(group, topic.name(), targets);
         listener.reset(group, topic.name(), targets.keySet());
         return targets;

@@ -11,9 +11,10 @@ import java.util.Set;
  * @param full whether it has all topics, not just one
  * @param version the data version that the name servers hold afterwards
  * @param names the names of its topics
+ * @param tableSize the number of all topics that the broker had at that time
  * @param bodies one body, or the pieces of a split registration in order
  */
-record EncodedRegistration(boolean full, DataVersion version, Set<String> names, List<Body> bodies) {
+record EncodedRegistration(boolean full, DataVersion version, Set<String> names, int tableSize, List<Body> bodies) {
 
     /** Bytes of all bodies. */
     long bytes() {

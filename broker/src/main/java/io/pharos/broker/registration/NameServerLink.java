@@ -8,6 +8,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.namesrv.QueryDataVersion;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.UnregisterBroker;
@@ -48,6 +49,7 @@ final class NameServerLink {
     private final Backoff rejectionBackoff;
     private final NameServerView view = new NameServerView();
     private volatile NameServerStatus status;
+    private volatile Reported reported = Reported.NOTHING;
 
     private @Nullable Connection connection;
     private Scheduler.@Nullable Cancellation timer;
@@ -67,6 +69,11 @@ final class NameServerLink {
     /** Completed when nothing is pending, or when that cannot be reached soon. */
     private List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
 
+    /** The name server's usage while it had {@code ownTopics} topics of this broker. */
+    private record Reported(RouteUsage usage, int ownTopics) {
+        static final Reported NOTHING = new Reported(RouteUsage.UNKNOWN, 0);
+    }
+
     NameServerLink(String address, LinkContext context) {
         this.address = address;
         this.context = context;
@@ -82,6 +89,12 @@ final class NameServerLink {
     /** May be called on any thread. */
     NameServerStatus status() {
         return status;
+    }
+
+    /** Includes those of the broker's topics that are not registered yet. May be called on any thread. */
+    RouteUsage usageWith(int ownTopics) {
+        Reported last = reported;
+        return last.usage.plus(Math.max(0, ownTopics - last.ownTopics));
     }
 
     void start() {
@@ -284,7 +297,7 @@ final class NameServerLink {
                 body.crc32(),
                 context.profile().get().zone(),
                 body.bytes().duplicate());
-        request = Networks.withFields(request, context.fields().get());
+        request = Networks.withFields(request, Networks.plus(context.fields().get(), RouteUsage.FIELD, "true"));
         String networks = context.networks().get();
         return networks.isBlank() ? request : Networks.withField(request, Networks.ADDRESSES, networks);
     }
@@ -300,6 +313,7 @@ final class NameServerLink {
         reconnect.reset();
         rejectionBackoff.reset();
         view.accepted(registration);
+        reported = new Reported(RouteUsage.from(response.ext()), registration.tableSize());
         status = status.accepted(context.clock().wallMillis(), registration.full() ? registration.bytes() : -1);
         if (registration.full()) {
             lastFullNanos = context.clock().monotonicNanos();
@@ -352,10 +366,13 @@ final class NameServerLink {
                 self.cluster(),
                 context.profile().get().brokerId(),
                 ByteBuffer.wrap(DataVersionCodec.encode(version)));
-        call(query, context.settings().heartbeatTimeout(), response -> {
-            heartbeatInFlight = false;
-            onHeartbeatResponse(version, response);
-        });
+        call(
+                Networks.withField(query, RouteUsage.FIELD, "true"),
+                context.settings().heartbeatTimeout(),
+                response -> {
+                    heartbeatInFlight = false;
+                    onHeartbeatResponse(version, response);
+                });
     }
 
     private void onHeartbeatResponse(DataVersion sentVersion, Command response) {
@@ -363,6 +380,7 @@ final class NameServerLink {
             failed("the heartbeat was refused with code " + response.code() + ": " + response.remark(), true);
         } else if (!QueryDataVersion.Answer.from(response.ext()).changed()) {
             view.confirmed();
+            reported = new Reported(RouteUsage.from(response.ext()), reported.ownTopics);
             status = status.alive(context.clock().wallMillis());
         } else if (sentVersion.equals(view.version()) && !registering) {
             failed(
@@ -407,6 +425,7 @@ final class NameServerLink {
         heartbeatInFlight = false;
         isBackingOff = false;
         view.lost();
+        reported = Reported.NOTHING;
         lookupMisses = 0;
         failed(reason, false);
         if (unregistration != null) {

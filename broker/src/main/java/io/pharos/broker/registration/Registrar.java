@@ -5,6 +5,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.RegisterBroker;
@@ -13,6 +14,7 @@ import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -325,6 +327,15 @@ public final class Registrar {
         return now.isEmpty()
                 ? dnsNames.stream().map(NameServerStatus::unknown).toList()
                 : now.values().stream().map(NameServerLink::status).toList();
+    }
+
+    /** The usage of the fullest name server once it has all of the broker's topics. Not part of the public API. */
+    public RouteUsage routeUsage(int ownTopics) {
+        return links.values().stream()
+                .map(link -> link.usageWith(ownTopics))
+                .filter(RouteUsage::isKnown)
+                .min(Comparator.comparingLong(RouteUsage::free))
+                .orElse(RouteUsage.UNKNOWN);
     }
 
     /**

@@ -2,19 +2,22 @@ package io.pharos.broker.registration;
 
 import io.pharos.protocol.frame.BodyCrc;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.registration.RegistrationParts;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.protocol.route.TopicConfig;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Encodes registrations as bodies that fit into a frame. A body is plain if it fits. Otherwise it is deflated if that
- * loses nothing (the deflated form lacks {@code topicSysFlag}), or else split into pieces. Stateless.
+ * loses nothing (the deflated form lacks {@code topicSysFlag}), or else split into pieces. So is one with more topics
+ * and attributes than a name server accepts at once. Stateless.
  *
  * <p>Deflating tens of MiB blocks the calling thread for seconds.
  */
@@ -27,7 +30,15 @@ final class RegistrationBodies {
 
     private final RegistrarSettings.Size size;
 
+    private final int maxParts;
+
+    /** Name servers need at least the brokers' heap, so this one's limit of parts applies. */
     RegistrationBodies(RegistrarSettings.Size size) {
+        this(size, RegistrationParts.MAX);
+    }
+
+    RegistrationBodies(RegistrarSettings.Size size, int maxParts) {
+        this.maxParts = maxParts;
         this.size = size;
     }
 
@@ -37,6 +48,9 @@ final class RegistrationBodies {
      * @throws IllegalStateException when one topic alone is too large; the message names it
      */
     List<EncodedRegistration.Body> of(Registration registration) {
+        if (hasTooManyParts(registration.topics().values())) {
+            return pieces(registration);
+        }
         byte[] plain = plain(registration);
         if (fits(plain)) {
             return List.of(body(plain, false));
@@ -68,7 +82,7 @@ final class RegistrationBodies {
             Registration full, List<TopicConfig> topics, int from, int to, List<EncodedRegistration.Body> pieces) {
         DataVersion version = to == topics.size() ? full.dataVersion() : ofPiece(full.dataVersion(), pieces.size());
         byte[] plain = plain(piece(version, topics.subList(from, to)));
-        if (fits(plain)) {
+        if (fits(plain) && !hasTooManyParts(topics.subList(from, to))) {
             pieces.add(body(plain, false));
         } else if (to - from == 1) {
             throw new IllegalStateException(
@@ -90,6 +104,13 @@ final class RegistrationBodies {
 
     private static DataVersion ofPiece(DataVersion full, int index) {
         return new DataVersion(full.stateVersion(), full.timestamp(), full.counter() + ((index + 1L) << PIECE_SHIFT));
+    }
+
+    private boolean hasTooManyParts(Collection<TopicConfig> topics) {
+        return topics.stream()
+                        .mapToLong(topic -> 1L + topic.attributes().size())
+                        .sum()
+                > maxParts;
     }
 
     private boolean fits(byte[] body) {

@@ -63,7 +63,7 @@ final class RegistrationEncoder {
     private EncodedRegistration full(Registration registered) {
         EncodedRegistration cached = full;
         if (cached == null) {
-            cached = encode(true, registered);
+            cached = encode(true, registered, registered);
             full = cached;
         }
         return cached;
@@ -72,15 +72,19 @@ final class RegistrationEncoder {
     private EncodedRegistration part(Registration registered, TopicConfig topic) {
         EncodedRegistration cached = part;
         if (cached == null || !cached.names().contains(topic.name())) {
-            cached = encode(false, registration(registered.dataVersion(), Map.of(topic.name(), topic)));
+            cached = encode(false, registration(registered.dataVersion(), Map.of(topic.name(), topic)), registered);
             part = cached;
         }
         return cached;
     }
 
-    private EncodedRegistration encode(boolean all, Registration registered) {
+    private EncodedRegistration encode(boolean all, Registration registered, Registration table) {
         return new EncodedRegistration(
-                all, registered.dataVersion(), registered.topics().keySet(), bodies.of(registered));
+                all,
+                registered.dataVersion(),
+                registered.topics().keySet(),
+                table.topics().size(),
+                bodies.of(registered));
     }
 
     /** Returns the state to register. It is the same object as long as nothing has changed. */

@@ -77,6 +77,17 @@ class OffsetsTest {
     }
 
     @Test
+    void copyCannotExceedTheLimit() throws Exception {
+        Offsets small = open(10);
+        small.commit("G", "T", 0, 20);
+        assertThat(small.copy("G", "H", List.of("T"))).isOne();
+
+        assertThatThrownBy(() -> small.copy("G", "I", List.of("T"))).hasMessageContainingAll("group[I]", "PHAROS_HEAP");
+        assertThat(small.find("I", "T", 0)).isEmpty();
+        assertThat(small.copy("G", "H", List.of("T"))).isOne();
+    }
+
+    @Test
     void existingOffsetsStillAdvanceWhenTheTableIsFull() throws Exception {
         Offsets small = open(10);
         small.commit("G", "T", 0, 20);

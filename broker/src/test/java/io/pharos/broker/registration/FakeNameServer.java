@@ -137,6 +137,7 @@ final class FakeNameServer {
             signed = outer.toExt().get("Signature") != null;
             request = outer.request();
         }
+        request = request.spec().decode(Command.request(request.spec().code(), 0, request.toExt(), request.body()));
         if (request instanceof RegisterBroker registration) {
             return register(registration);
         }

@@ -85,6 +85,21 @@ class RealNameServerTest {
     }
 
     @Test
+    void brokerLearnsHowFullTheRoutesAre() throws Exception {
+        NameServer server = server("one", 0);
+        topics.put(Topics.topic("orders", 6));
+        Registrar started = start(RegistrarSettings.DEFAULT, server.address());
+        await().atMost(TIMEOUT).until(() -> started.routeUsage(0).isKnown());
+
+        int registered = topics.get().topics().topics().size();
+        long used = started.routeUsage(registered).used();
+        assertThat(used).isPositive();
+        assertThat(started.routeUsage(registered + 500).used()).isEqualTo(used + 500);
+        server.close();
+        await().atMost(TIMEOUT).until(() -> !started.routeUsage(0).isKnown());
+    }
+
+    @Test
     void routeHasTheBrokersPermissionUntilItUnregisters() throws Exception {
         NameServer server = server("one", 0);
         topics.put(Topics.topic("orders", 6));

@@ -15,6 +15,23 @@ import org.junit.jupiter.api.Test;
 /** Registrations that are too large for one body. */
 class RegistrationBodiesTest {
     @Test
+    void topicsWithManyAttributesAreSplitAlthoughTheirBytesFit() {
+        Map<String, TopicConfig> topics = new TreeMap<>();
+        for (int i = 0; i < 20; i++) {
+            topics.put("t" + i, new TopicConfig("t" + i, 4, 4, 6, 0, false, "SINGLE_TAG", Map.of("a", "1", "b", "2")));
+        }
+        Registration full = new Registration(new DataVersion(0, 1, 1), topics, Map.of(), List.of());
+
+        assertThat(new RegistrationBodies(RegistrarSettings.DEFAULT.size(), 60).of(full))
+                .hasSize(1);
+        assertThat(new RegistrationBodies(RegistrarSettings.DEFAULT.size(), 59).of(full))
+                .map(piece -> RegistrationCodec.decode(Command.VERSION, piece.compressed(), piece.bytes())
+                        .topics()
+                        .size())
+                .containsExactly(10, 10);
+    }
+
+    @Test
     void piecesHoldAllTopicsForAnySizeLimit() {
         Map<String, TopicConfig> topics = new TreeMap<>();
         for (int i = 0; i < 20; i++) {

@@ -8,6 +8,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.offset.MemoryFileOps;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -373,6 +375,32 @@ class TopicsTest {
                 .flatMap(limit -> limit.warning().stream().toList())
                 .containsExactly(
                         "is at 100% of its limit of 160 topics, and creator[user big] has " + (free - 1) + " of them");
+    }
+
+    @Test
+    void creatorThatFillsTheNameServersLeavesAReserveForOthers() throws Exception {
+        MemoryBudget memory = MemoryBudget.unlimited();
+        TableQuota quota = new TableQuota(10_000, memory.open("topics", MemoryBudget.Kind.STORED, 1));
+        Topics limited = open(new TopicSettings("c", "b", true, 8, true, true, "", 18), quota);
+        AtomicLong elsewhere = new AtomicLong(100 - limited.all().size());
+        quota.share(() -> new RouteUsage(elsewhere.get() + limited.all().size(), 160));
+        BiConsumer<String, String> create = (user, name) -> {
+            memory.creationRequests().note("topics", name, user);
+            limited.put(topic(name, 1));
+        };
+        IntStream.range(0, 60).forEach(n -> create.accept("user big", "big" + n));
+
+        assertThatThrownBy(() -> create.accept("user big", "more"))
+                .hasMessageContainingAll("name server", "creator[user big] has 60");
+        create.accept("user small", "small");
+        assertThat(memory.limits())
+                .flatMap(limit -> limit.warning().stream().toList())
+                .singleElement()
+                .asString()
+                .contains("name server's routes", "creator[user big]");
+        elsewhere.addAndGet(1_000);
+        limited.createForRetry("%DLQ%big", 1);
+        limited.put(topic("big0", 2));
     }
 
     @Test

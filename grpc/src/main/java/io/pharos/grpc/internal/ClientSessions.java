@@ -13,18 +13,19 @@ import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.memory.internal.OwnerCounts;
+import io.pharos.broker.memory.internal.Owners;
 import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC clients of a broker, by client id. Thread-safe. */
@@ -51,8 +52,10 @@ final class ClientSessions {
     private long scans;
     private final CheckRelay relay;
     private final Scheduler.Cancellation relaying;
-    private final Map<ClientSession, Integer> settingsBytes = new HashMap<>();
-    private long freeSettingsBytes;
+    private final Map<ClientSession, Integer> settingsBytes = new ConcurrentHashMap<>();
+    private final TableLimit renewalLimit;
+    private final TableLimit settingsLimit;
+    private volatile long freeSettingsBytes;
 
     ClientSessions(BrokerCore core, Brokers brokers, long heapBytes) {
         this.core = core;
@@ -68,11 +71,49 @@ final class ClientSessions {
                 "owner",
                 byOwner));
         maxRenewals = heapBytes / HEAP_PER_RENEWAL;
-        freeSettingsBytes = heapBytes / HEAP_PER_SETTINGS_BYTE;
+        long maxSettingsBytes = heapBytes / HEAP_PER_SETTINGS_BYTE;
+        freeSettingsBytes = maxSettingsBytes;
+        renewalLimit = memory.report(new TableLimit(
+                new TableLimit.Description(
+                        "grpc_held",
+                        "messages that gRPC push consumers hold",
+                        "acknowledge them, or raise PHAROS_HEAP"),
+                () -> maxRenewals,
+                renewals::get,
+                "owner",
+                sumByOwner(session -> session.renewals().size())));
+        settingsLimit = memory.report(new TableLimit(
+                new TableLimit.Description(
+                        "grpc_settings",
+                        "bytes of the topics and filters of gRPC clients",
+                        "use shorter filters, or raise PHAROS_HEAP"),
+                () -> maxSettingsBytes,
+                () -> maxSettingsBytes - freeSettingsBytes,
+                "owner",
+                sumByOwner(session -> settingsBytes.getOrDefault(session, 0))));
         scanning = core.timer().every(SCAN_PERIOD, this::scan);
         relay = new CheckRelay(core);
         relaying = core.timer().every(CheckRelay.REFRESH_PERIOD, () -> relay.refresh(sessions.values()));
         core.metrics().gauge("pharos_grpc_clients", "Client ids with a gRPC session.", sessions::size);
+    }
+
+    /** Each lookup visits all sessions, which happens only at a limit. */
+    private Owners sumByOwner(ToLongFunction<ClientSession> amount) {
+        return Owners.of(
+                byOwner::names,
+                owner -> owners.entrySet().stream()
+                        .filter(entry -> entry.getValue().equals(owner))
+                        .mapToLong(entry -> amount.applyAsLong(entry.getKey()))
+                        .sum());
+    }
+
+    /** Many clients of one owner can fill a table, so a reserve stays for the owners that hold little. */
+    private boolean hasReserveFor(ClientSession session, TableLimit table, long more) {
+        return table.hasReserveFor(table.usedBy(ownerOf(session)), more);
+    }
+
+    private String ownerOf(ClientSession session) {
+        return owners.getOrDefault(session, "");
     }
 
     /** The caller's session, which is created if necessary. */
@@ -107,11 +148,12 @@ final class ClientSessions {
         int bytes = settings.getSubscription().getSerializedSize()
                 + settings.getPublishing().getSerializedSize();
         long available = freeSettingsBytes + settingsBytes.getOrDefault(session, 0);
-        if (bytes > available / 2) {
+        if (bytes > available / 2 && !hasReserveFor(session, settingsLimit, bytes)) {
             throw new ApiException(
                     Code.TOO_MANY_REQUESTS,
                     "the client's topics and filters have " + bytes + " bytes, and the broker has capacity for "
-                            + available / 2 + "; use shorter filters, or raise PHAROS_HEAP");
+                            + Math.max(0, available / 2) + " (" + settingsLimit.holding(ownerOf(session)) + "); "
+                            + settingsLimit.remedy());
         }
         if (session.isOpen()) {
             settingsBytes.put(session, bytes);
@@ -120,7 +162,8 @@ final class ClientSessions {
     }
 
     private synchronized void releaseSettings(ClientSession session) {
-        freeSettingsBytes += Objects.requireNonNullElse(settingsBytes.remove(session), 0);
+        long free = freeSettingsBytes + Objects.requireNonNullElse(settingsBytes.remove(session), 0);
+        freeSettingsBytes = free;
     }
 
     /** A consumer may hold no more messages than remain for all others. */
@@ -129,10 +172,11 @@ final class ClientSessions {
         ClientSession session = of(caller);
         session.identify(ClientType.PUSH_CONSUMER);
         Renewals own = session.renewals();
-        if (own.size() >= maxRenewals - renewals.get()) {
+        if (own.size() >= maxRenewals - renewals.get() && !hasReserveFor(session, renewalLimit, 1)) {
             throw new ApiException(
                     Code.TOO_MANY_REQUESTS,
-                    "this push consumer holds " + own.size() + " messages, which is its limit; acknowledge them first");
+                    "this push consumer holds " + own.size() + " messages, which is its limit ("
+                            + renewalLimit.holding(ownerOf(session)) + "); acknowledge them first");
         }
         requireMemory(RETAINED_PER_RENEWAL, "no further message is renewed");
         return session;

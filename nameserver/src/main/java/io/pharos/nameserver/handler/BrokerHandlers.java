@@ -4,8 +4,10 @@ import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.internal.PublishedSlots;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.order.PublishSlots;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.namesrv.BrokerHeartbeat;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.namesrv.QueryDataVersion;
@@ -56,7 +58,12 @@ final class BrokerHandlers {
             return Reply.ok(new QueryDataVersion.Answer(true).toExt());
         }
         boolean changed = !request.body().hasRemaining() || !stored.equals(DataVersionCodec.decode(request.body()));
-        return Reply.ok(new QueryDataVersion.Answer(changed).toExt(), DataVersionCodec.encode(stored));
+        ExtFields.Builder fields = ExtFields.builder()
+                .put(
+                        RouteUsage.FIELD,
+                        routes.usage().fieldFor(exchange.command().ext()));
+        new QueryDataVersion.Answer(changed).toExt().forEach(fields::put);
+        return Reply.ok(fields.build(), DataVersionCodec.encode(stored));
     }
 
     CompletionStage<Reply> unregister(UnregisterBroker request, Exchange exchange) {

@@ -20,6 +20,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.internal.roster.RemovedGroups;
 import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.StoreId;
@@ -192,6 +193,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                 .put(
                         RemovedGroups.FIELD,
                         membership.exchangeNews(broker, exchange.command().ext(), name -> isOwner(name, exchange)));
+        fields.put(RouteUsage.FIELD, routes.usage().fieldFor(exchange.command().ext()));
         notices.forEach(fields::put);
         new RegisterBroker.Answer(result.haServerAddress(), result.masterAddress())
                 .toExt()

@@ -44,6 +44,9 @@ final class QueueReservations {
         final Map<String, Integer> queues = new ConcurrentHashMap<>();
         volatile boolean isReleased;
 
+        /** What the routes need for each of its topics when it returns, on average. */
+        volatile double bytesPerTopic;
+
         /** A master has registered since, so the remaining topics are no longer on the group. */
         boolean hasReturned;
 
@@ -136,6 +139,11 @@ final class QueueReservations {
         }
         Absence absence = new Absence(absent.cluster(), absent.name());
         absence.queues.putAll(absent.writableQueues());
+        absence.bytesPerTopic = absent.writableQueues().keySet().stream()
+                .mapToLong(topic ->
+                        Topic.ENTRY_BYTES + (isOnAnotherGroup(topic, absent.name()) ? 0 : Topic.ownBytes(topic)))
+                .average()
+                .orElse(0);
         absence.isReleased = !roster.test(absent.name());
         absence.changedNanos = nowNanos;
         Absence replaced = absences.put(absent.name(), absence);
@@ -155,6 +163,19 @@ final class QueueReservations {
             }
             forget(oldest);
         }
+    }
+
+    private boolean isOnAnotherGroup(String name, String group) {
+        Topic topic = view.topic(name);
+        return topic != null && topic.size() > (topic.isOn(group) ? 1 : 0);
+    }
+
+    /** The memory that the absent members need when they return. Thread-safe. */
+    long absentBytes() {
+        return absences.values().stream()
+                .filter(absence -> !absence.isReleased)
+                .mapToLong(absence -> (long) (absence.bytesPerTopic * absence.queues.size()))
+                .sum();
     }
 
     private int weight() {

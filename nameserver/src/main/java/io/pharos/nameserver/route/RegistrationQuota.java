@@ -1,5 +1,6 @@
 package io.pharos.nameserver.route;
 
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.route.QueueMapping;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.TopicConfig;
@@ -10,18 +11,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total memory of all registrations. Without it, anyone who can reach the port could crash the name server
- * with fake brokers and topics. A registration that needs no additional memory is never rejected. Owned by the route
- * writer.
+ * with fake brokers and topics. A registration that needs no additional memory is never rejected. Brokers stop their
+ * large creators at the capacity, so only the end of a reserve above it rejects a registration. Owned by the route writer.
  */
 final class RegistrationQuota {
     private static final int MEGABYTE_BITS = 20;
 
+    /** Half of the reserve is for small creators. The other half is for new brokers, and for creations on several at once. */
+    private static final int RESERVE_DIVISOR = 8;
+
+    private static final long UNIT_BYTES = Topic.ENTRY_BYTES + Topic.ownBytes("x".repeat(64));
+
     private final RouteView view;
+    private final long capacityBytes;
     private final long maxBytes;
 
-    RegistrationQuota(RouteView view, long maxBytes) {
+    RegistrationQuota(RouteView view, long capacityBytes) {
         this.view = view;
-        this.maxBytes = maxBytes;
+        this.capacityBytes = capacityBytes;
+        maxBytes = capacityBytes + capacityBytes / RESERVE_DIVISOR;
+    }
+
+    /** Thread-safe. */
+    RouteUsage usage(long absentBytes) {
+        return new RouteUsage((view.registeredBytes() + absentBytes) / UNIT_BYTES, capacityBytes / UNIT_BYTES);
     }
 
     /** Whether the limit is exceeded, for example after a restart with a smaller heap. */

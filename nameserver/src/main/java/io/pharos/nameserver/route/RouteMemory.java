@@ -3,7 +3,7 @@ package io.pharos.nameserver.route;
 /**
  * The approximate heap budgets of the routes, in bytes.
  *
- * @param registered for registered brokers and topics; further registrations are rejected
+ * @param registered for registered brokers and topics; registrations beyond it and a reserve of an eighth are rejected
  * @param bodies for cached registration bodies; other bodies are decoded each time
  * @param answers for cached route responses; other responses are encoded each time
  */

@@ -3,6 +3,7 @@ package io.pharos.nameserver.route;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.KnownBody;
 import io.pharos.protocol.route.QueueData;
@@ -46,6 +47,11 @@ final class RouteTable {
 
     QueueReservations reservations() {
         return state.reservations();
+    }
+
+    /** Thread-safe. */
+    RouteUsage usage() {
+        return state.quota().usage(state.reservations().absentBytes());
     }
 
     /** Sets the monotonic time of the following events. */

@@ -6,6 +6,7 @@ import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.KnownBody;
@@ -401,6 +402,11 @@ public final class Routes implements RouteSource {
     /** The estimated memory of all topics and brokers, in bytes. */
     public long registeredBytes() {
         return table.view().registeredBytes();
+    }
+
+    /** How full the routes are, for the brokers. Not part of the public API. */
+    public RouteUsage usage() {
+        return table.usage();
     }
 
     /** The size of the cached route responses, in bytes. */

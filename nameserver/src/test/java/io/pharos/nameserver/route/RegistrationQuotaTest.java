@@ -23,9 +23,9 @@ class RegistrationQuotaTest {
     private static final RegistrationHeader A = master("a");
     private static final RegistrationHeader B = master("b");
 
-    /** A quota of 1 MB, which holds about 3,900 topics of one broker. */
+    /** With its reserve, a quota of 1 MB, which holds about 3,900 topics of one broker. */
     private final RoutesFixture server =
-            new RoutesFixture(RouteSettings.DEFAULT, new RouteMemory(1 << 20, 1 << 20, 1 << 20));
+            new RoutesFixture(RouteSettings.DEFAULT, new RouteMemory((8 << 20) / 9 + 1, 1 << 20, 1 << 20));
 
     @Test
     void aClusterOfFiftyThousandTopicsOnTenBrokersFitsTheDefaultHeap() {
@@ -58,6 +58,31 @@ class RegistrationQuotaTest {
         assertThat(server.routes.groups()).hasSize(1);
         assertThat(server.routes.registeredBytes()).isEqualTo(taken);
         server.register(B, topics(1, names("a", 2_000)), 2);
+    }
+
+    @Test
+    void brokersLearnOfAFullTableWhileItStillAdmitsThem() {
+        server.register(A, topics(1, names("a", 3_700)), 1);
+        assertThat(server.routes.usage().free()).isNegative();
+
+        server.register(B, topics(1, names("b", 200)), 2);
+        assertThat(server.routes.topicCount()).isEqualTo(3_900);
+    }
+
+    @Test
+    void absentMemberKeepsItsMemory() {
+        server.routes.useRoster(name -> true);
+        server.register(A, topics(1, names("a", 1_000)), 1);
+        server.register(B, topics(1, names("a", 2_000)), 2);
+        long used = server.routes.usage().used();
+
+        for (long connection : List.of(2L, 1L)) {
+            server.close(connection);
+            assertThat(server.routes.usage().used()).isBetween(used - 20, used);
+        }
+        server.register(A, topics(1, names("a", 1_000)), 3);
+        server.register(B, topics(1, names("a", 2_000)), 4);
+        assertThat(server.routes.usage().used()).isEqualTo(used);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.pharos.protocol.route;
 
+import io.pharos.protocol.internal.registration.RegistrationParts;
 import io.pharos.protocol.json.Json;
 
 /**
@@ -7,7 +8,7 @@ import io.pharos.protocol.json.Json;
  * however small it is on the wire, and a body could hold millions. Not thread-safe.
  */
 final class PartCount {
-    private static final int MAX_PARTS = maxParts(Runtime.getRuntime().maxMemory());
+    private static final int MAX_PARTS = RegistrationParts.MAX;
     private static final int MAX_ATTRIBUTES = 1_000;
 
     private final String what;
@@ -20,11 +21,6 @@ final class PartCount {
      */
     PartCount(String what) {
         this.what = what;
-    }
-
-    /** The limit for a heap of the given size in bytes. Each part needs a few hundred bytes while it is applied. */
-    static int maxParts(long heap) {
-        return (int) Math.min(500_000, heap / 2_000);
     }
 
     void add(TopicConfig topic) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.registration.RegistrationParts;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -50,8 +51,8 @@ class RegistrationFormsTest {
 
     @Test
     void smallHeapLowersThePartLimit() {
-        assertThat(PartCount.maxParts(256L << 20)).isEqualTo(134_217);
-        assertThat(PartCount.maxParts(64L << 30)).isEqualTo(500_000);
+        assertThat(RegistrationParts.maxFor(256L << 20)).isEqualTo(134_217);
+        assertThat(RegistrationParts.maxFor(64L << 30)).isEqualTo(500_000);
     }
 
     /** The limit also covers a list that is split over repeated fields. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class CreationRequests {
     private static final int MAX_NAMES = 10_000;
     /** Creates what no request has named, such as dead letter topics. */
-    private static final String BROKER = "the broker";
+    public static final String BROKER = "the broker";
 
     private final Map<Key, String> creators = new LinkedHashMap<>();
 

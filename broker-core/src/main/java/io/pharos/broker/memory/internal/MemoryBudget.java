@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,15 +36,20 @@ public final class MemoryBudget {
 
     public MemoryBudget(long heapBytes) {
         this.heapBytes = heapBytes;
-        String remedy = "remove what is unused, or raise PHAROS_HEAP";
+        reportParts("stored_memory", "bytes for tables that a restart restores", STORED_PARTS, this::stored);
+        reportParts("memory", "bytes for all tables", TOTAL_PARTS, accounts::stream);
+    }
+
+    private void reportParts(String limit, String entries, int parts, Supplier<Stream<MemoryAccount>> tables) {
         limits.add(new TableLimit(
-                new TableLimit.Description("stored_memory", "bytes for tables that a restart restores", remedy),
-                () -> heapBytes / PARTS * STORED_PARTS,
-                () -> stored().mapToLong(MemoryAccount::usedBytes).sum(),
+                new TableLimit.Description(limit, entries, "remove what is unused, or raise PHAROS_HEAP"),
+                () -> heapBytes / PARTS * parts,
+                () -> tables.get().mapToLong(MemoryAccount::usedBytes).sum(),
                 "table",
                 Owners.of(
-                        () -> stored().map(MemoryAccount::name).toList(),
-                        name -> stored().filter(account -> account.name().equals(name))
+                        () -> tables.get().map(MemoryAccount::name).toList(),
+                        name -> tables.get()
+                                .filter(account -> account.name().equals(name))
                                 .mapToLong(MemoryAccount::usedBytes)
                                 .sum())));
     }

@@ -1,12 +1,15 @@
 package io.pharos.broker.table.internal;
 
+import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.OwnerCounts;
 import io.pharos.broker.memory.internal.Owners;
 import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.broker.table.TableFile;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,6 +38,9 @@ public final class TableQuota {
     private final Map<String, String> creators = new ConcurrentHashMap<>();
     private final OwnerCounts byCreator = new OwnerCounts();
     private volatile @Nullable TableLimit limit;
+    private volatile @Nullable TableLimit routeLimit;
+    private volatile RouteSpace routes = RouteSpace.UNKNOWN;
+    private volatile LongSupplier totalWeight = () -> 0;
 
     public TableQuota(long maxEntries) {
         this(maxEntries, MemoryAccount.unlimited());
@@ -49,6 +55,7 @@ public final class TableQuota {
     /** Sets the sources of the table's size, and of the sum of {@link #weight} over it. */
     public void countBy(IntSupplier size, LongSupplier weight) {
         memory.countBy(weight);
+        totalWeight = weight;
         if (maxEntries < Long.MAX_VALUE) {
             limit = memory.report(new TableLimit(
                     new TableLimit.Description(
@@ -58,15 +65,49 @@ public final class TableQuota {
                     () -> Math.min(maxEntries, MAX_ENTRIES + weight.getAsLong() - size.getAsInt()),
                     weight,
                     "creator",
-                    Owners.of(
-                            () -> Stream.concat(byCreator.names().stream(), Stream.of(UNKNOWN))
-                                    .toList(),
-                            creator -> creator.equals(UNKNOWN)
-                                    ? weight.getAsLong()
-                                            - byCreator.names().stream()
-                                                    .mapToLong(byCreator::usedBy)
-                                                    .sum()
-                                    : byCreator.usedBy(creator))));
+                    owners()));
+        }
+    }
+
+    private Owners owners() {
+        return Owners.of(
+                () -> Stream.concat(byCreator.names().stream(), Stream.of(UNKNOWN))
+                        .toList(),
+                creator -> creator.equals(UNKNOWN)
+                        ? totalWeight.getAsLong()
+                                - byCreator.names().stream()
+                                        .mapToLong(byCreator::usedBy)
+                                        .sum()
+                        : byCreator.usedBy(creator));
+    }
+
+    /** Gives each creator of topics a share of the name servers too, which do not know the creators. */
+    public void share(RouteSpace space) {
+        routes = space;
+        routeLimit = memory.report(new TableLimit(
+                new TableLimit.Description(
+                        "routes",
+                        "topics in a name server's routes",
+                        "delete unused topics, limit each user with 'pharos quota set', or raise PHAROS_HEAP of the name servers"),
+                () -> space.usage().capacity(),
+                () -> space.usage().used(),
+                "creator",
+                owners()));
+    }
+
+    /** The broker's own topics, such as those for dead letters, work without a route. */
+    private void requireRoutes(String what, String creator, long more) {
+        TableLimit shares = routeLimit;
+        RouteUsage usage = routes.usage();
+        if (shares != null
+                && usage.isKnown()
+                && !creator.equals(CreationRequests.BROKER)
+                && !shares.hasRoomFor(creator, more)) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR,
+                    what + " not created: the routes of a name server hold the equivalent of " + usage.used()
+                            + " topics and its heap allows " + usage.capacity() + ", and " + shares.holding(creator)
+                            + " on this broker; " + shares.remedy());
         }
     }
 
@@ -105,7 +146,12 @@ public final class TableQuota {
                                 + shares.holding(creator)
                                 + "; delete unused ones, or raise PHAROS_HEAP of the broker and its name servers");
             }
-            memory.require(more, shares.usedBy(creator), ResponseCode.SYSTEM_ERROR, what + " not created");
+            requireRoutes(what, creator, more);
+            memory.require(
+                    more,
+                    shares.usedBy(creator),
+                    ResponseCode.SYSTEM_ERROR,
+                    what + " not created for creator[" + Quoted.bounded(creator) + "]");
         }
         // The shares have decided on the size.
         TableFile.change(what, things, size, size, writing);

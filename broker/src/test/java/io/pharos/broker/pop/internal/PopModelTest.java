@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.broker.client.FakeConnection;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
@@ -321,6 +322,39 @@ class PopModelTest {
         assertThat(popNow("other", 3, 0).join().deliveries()).hasSize(3);
         world.timer.advance(Duration.ofSeconds(1));
         assertThat(popNow(GROUP, 32, 0).join().deliveries()).hasSize(10).allMatch(again -> again.retries() == 1);
+    }
+
+    @Test
+    void groupThatFillsTheLeasesThroughManyTopicsLeavesAReserveForOthers() throws IOException {
+        MemoryBudget memory = MemoryBudget.unlimited();
+        world = new PopWorld(directory, new PopService.Limits(160, 1_000, 100, memory));
+        IntStream.range(0, 160)
+                .forEach(n ->
+                        assertThat(popNew(GROUP, "t" + n).join().deliveries()).hasSize(1));
+
+        assertThatThrownBy(() -> popNew(GROUP, "further").join()).hasMessageContainingAll(GROUP, "160 in all topics");
+        assertThat(memory.limits())
+                .flatMap(limit -> limit.warning().stream().toList())
+                .containsExactly("is at 100% of its limit of 160 unacknowledged messages, and group[" + GROUP
+                        + "] has 160 of them");
+        // Of a reserve of 10, a second group gets 8 and leaves the rest.
+        IntStream.range(0, 8)
+                .forEach(n -> assertThat(popNew("second", "s" + n).join().deliveries())
+                        .hasSize(1));
+        assertThatThrownBy(() -> popNew("second", "further").join()).hasMessageContaining("group[second]");
+        assertThat(popNew("third", "last").join().deliveries()).hasSize(1);
+    }
+
+    private CompletableFuture<Popped> popNew(String group, String topic) {
+        world.send(topic, 0, "a");
+        CompletableFuture<Popped> result = world.service.pop(
+                new PopMessage(group, topic, -1, 1, 1_000, 0, 0, true, null, null, false, null),
+                0,
+                Holder.polling(new FakeConnection(1, world.clock)),
+                () -> true,
+                () -> null);
+        world.settle();
+        return result;
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.pharos.broker.registration.Registrar;
 import io.pharos.broker.registration.RegistrarSettings;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.remoting.RemotingClient;
@@ -200,6 +201,11 @@ public final class NameServers implements AutoCloseable {
     /** As {@link #announced}, but waits longer, because the first registration must connect and load classes. */
     public CompletionStage<@Nullable Void> announcedAtStartup() {
         return registrar.announced(FIRST_REGISTER_TIMEOUT);
+    }
+
+    /** See {@link Registrar#routeUsage}. */
+    public RouteUsage routeUsage(int ownTopics) {
+        return registrar.routeUsage(ownTopics);
     }
 
     /** The registration status of each name server. */

@@ -16,6 +16,7 @@ import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.ServicePermission;
+import io.pharos.broker.table.internal.RouteSpace;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -79,6 +80,8 @@ public final class RegistrationFeature implements Feature {
     public void contribute(Contributions broker) {
         nameServers.enter(broker.requests(server(NotifyMinBrokerIdChange.SPEC, Action.UPDATE)));
         broker.stage(Stage.ROLE, request -> sendsOrReceives(request) ? this::requireAdmittedStore : null);
+        broker.extend(
+                RouteSpace.class, () -> nameServers.routeUsage(topics.all().size()));
         broker.onConfigure(this::configure);
         broker.metrics(this::show);
         broker.runtimeInfo(this::runtimeInfo);

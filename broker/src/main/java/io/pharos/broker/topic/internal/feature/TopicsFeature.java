@@ -12,6 +12,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
+import io.pharos.broker.table.internal.RouteSpace;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
@@ -33,21 +34,24 @@ public final class TopicsFeature implements Feature {
     private final LiveConfig config;
     private final StorageFeature storage;
     private final Topics topics;
+    private final ExtensionPoint<RouteSpace> routes = new ExtensionPoint<>(RouteSpace.class);
     private final ExtensionPoint<ReplayedDeletions> replayedDeletions = new ExtensionPoint<>(ReplayedDeletions.class);
 
     public TopicsFeature(FeatureContext context, StorageFeature storage) throws IOException {
         config = context.config();
         this.storage = storage;
+        TableQuota quota = new TableQuota(
+                context.memory().heapBytes() / HEAP_PER_TOPIC,
+                context.memory().open("topics", MemoryBudget.Kind.STORED, RETAINED_PER_TOPIC));
         topics = Topics.open(
                 config.get().configFolder().resolve("topics.json"),
                 settings(config.get(), config.live()),
                 FileOps.system(),
                 context.clock(),
-                new TableQuota(
-                        context.memory().heapBytes() / HEAP_PER_TOPIC,
-                        context.memory().open("topics", MemoryBudget.Kind.STORED, RETAINED_PER_TOPIC)),
+                quota,
                 storage.state(),
                 this::deleted);
+        quota.share(() -> routes.orElse(RouteSpace.UNKNOWN).usage());
     }
 
     private static TopicSettings settings(BrokerConfig config, LiveSettings live) {
@@ -67,6 +71,7 @@ public final class TopicsFeature implements Feature {
     public void contribute(Contributions broker) {
         topics.extensionPoints().forEach(broker::extensionPoint);
         broker.extensionPoint(replayedDeletions);
+        broker.extensionPoint(routes);
         broker.state(topics.component());
         broker.runtimeInfo(topics::runtimeInfo);
         broker.onConfigure(next -> topics.autoCreate(config.live().autoCreateTopicEnable()));
