@@ -67,6 +67,7 @@ final class HeartbeatQuota {
         if (growth > 0) {
             memory.require(
                     growth,
+                    hosts.of(host),
                     ResponseCode.SYSTEM_ERROR,
                     "heartbeat of client[" + Quoted.bounded(heartbeat.clientId()) + "] refused");
         }

@@ -113,7 +113,7 @@ public final class QueueLocks {
             Holder holder = name == null ? null : locks.get(name);
             boolean isOwn = holder != null && holder.clientId.equals(request.clientId());
             if (name != null && (holder == null || isOwn || isExpired(holder, now))) {
-                if (isOwn || (hosts.hasRoomFor(next.host, 1) && memory.hasRoomFor(1))) {
+                if (isOwn || (hosts.hasRoomFor(next.host, 1) && memory.hasRoomFor(1, hosts.of(next.host)))) {
                     count(request.group(), holder, -1);
                     count(request.group(), next, 1);
                     locks.put(name, next);

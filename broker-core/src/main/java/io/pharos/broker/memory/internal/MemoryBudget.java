@@ -125,20 +125,17 @@ public final class MemoryBudget {
         if (account.usedBytes() + bytes <= heapBytes / PARTS) {
             return true;
         }
-        return bytes <= freeBytes(account, STORED_PARTS);
+        return bytes <= freeBytes(account);
     }
 
-    /** Stored tables have one further part as a reserve; see {@link TableLimit}. */
+    /** The tables have one further part as a reserve; see {@link TableLimit}. */
     boolean fitsReserve(MemoryAccount account, long ownBytes, long bytes) {
-        return TableLimit.fitsReserve(freeBytes(account, STORED_PARTS + 1), ownBytes, bytes);
+        return TableLimit.fitsReserve(freeBytes(account) + heapBytes / PARTS, ownBytes, bytes);
     }
 
     /** What the budget has left for an account, apart from its guaranteed part and the reserve. May be negative. */
     public long freeBytes(MemoryAccount account) {
-        return freeBytes(account, STORED_PARTS);
-    }
 
-    private long freeBytes(MemoryAccount account, int storedParts) {
         long total = 0;
         long stored = 0;
         for (MemoryAccount each : accounts) {
@@ -147,7 +144,7 @@ public final class MemoryBudget {
             stored += each.kind() == Kind.STORED ? used : 0;
         }
         long free = capacityBytes() - total;
-        return account.kind() == Kind.STORED ? Math.min(free, heapBytes / PARTS * storedParts - stored) : free;
+        return account.kind() == Kind.STORED ? Math.min(free, heapBytes / PARTS * STORED_PARTS - stored) : free;
     }
 
     String exhausted() {

@@ -38,7 +38,7 @@ public final class LongPollQuota {
         int own = usedBy(owner);
         return (own + slots <= capacity - used.get()
                         || limit.hasReserveFor(Math.max(own, byGroup.usedBy(group)), slots))
-                && memory.hasRoomFor(slots);
+                && memory.hasRoomFor(slots, Math.max(own, byGroup.usedBy(group)));
     }
 
     /** For a refusal, such as "group[billing] has 1200 of them". */

@@ -102,7 +102,9 @@ public final class TableQuota {
         if (shares != null
                 && usage.isKnown()
                 && !creator.equals(CreationRequests.BROKER)
-                && !shares.hasRoomFor(creator, more)) {
+                && !shares.hasRoomFor(creator, more)
+                // The name server may have been lost meanwhile.
+                && routes.usage().isKnown()) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
                     what + " not created: the routes of a name server hold the equivalent of " + usage.used()

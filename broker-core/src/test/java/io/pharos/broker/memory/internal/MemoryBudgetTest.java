@@ -54,4 +54,23 @@ class MemoryBudgetTest {
         assertThatThrownBy(() -> leases.require(2, 1, "not leased"))
                 .hasMessageContaining("not leased: the broker's memory budget is used up (topics 40 MiB");
     }
+
+    @Test
+    void reserveAlsoLiesAboveTheWholeBudget() {
+        MemoryBudget full = new MemoryBudget(6_400);
+        MemoryAccount heartbeats =
+                full.open("heartbeats", MemoryBudget.Kind.TRANSIENT, 1).countBy(() -> 2_000);
+        MemoryAccount topics = full.open("topics", MemoryBudget.Kind.STORED, 1).countBy(() -> 1_600);
+
+        for (MemoryAccount account : full.accounts()) {
+            assertThat(account.hasRoomFor(1, 1_000)).isFalse();
+            assertThat(account.hasRoomFor(100, 0)).isTrue();
+            assertThat(account.hasRoomFor(101, 0)).isFalse();
+        }
+        assertThat(heartbeats.usedBytes() + topics.usedBytes()).isEqualTo(full.capacityBytes());
+        assertThat(full.limits())
+                .flatMap(limit -> limit.warning().stream().toList())
+                .containsExactly(
+                        "is at 100% of its limit of 3600 bytes for all tables, and table[heartbeats] has 2000 of them");
+    }
 }
