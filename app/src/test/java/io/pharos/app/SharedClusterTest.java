@@ -483,8 +483,16 @@ class SharedClusterTest {
                         finding.problem().contains(entries) && finding.problem().contains(owner));
     }
 
-    private Stream<String> metrics(Node node, String prefix) throws IOException, InterruptedException {
-        return fetch(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.metricsPort + "/metrics")))
+    /** A broker ends a scrape after ten seconds, which a loaded machine can exceed. */
+    private Stream<String> metrics(Node node, String prefix) {
+        HttpRequest scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.metricsPort + "/metrics"))
+                .build();
+        return await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> http.send(scrape, HttpResponse.BodyHandlers.ofString()),
+                        response -> response.statusCode() == 200)
+                .body()
                 .lines()
                 .filter(line -> line.startsWith(prefix));
     }
