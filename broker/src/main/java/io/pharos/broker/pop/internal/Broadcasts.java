@@ -156,9 +156,11 @@ final class Broadcasts {
                 starts.add(new PopChange.Seek(queue.withInstance(number), start));
             }
         }
-        joined.put(number, new Joined(askedNanos, coveredNanos));
-        return context.log()
-                .commit(new PopChange.Join(key.withInstance(number), client.id, starts))
+        return context.offsets()
+                .admit(key.group(), known == null ? queues.size() : 0, () -> {
+                    joined.put(number, new Joined(askedNanos, coveredNanos));
+                    return context.log().commit(new PopChange.Join(key.withInstance(number), client.id, starts));
+                })
                 .thenApply(applied -> {
                     int given = Objects.requireNonNullElse(instances.find(key, client.id), number);
                     heard(given);

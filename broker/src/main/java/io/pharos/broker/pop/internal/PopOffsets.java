@@ -1,6 +1,7 @@
 package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.OwnerCounts;
 import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.position.internal.Starts;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,10 @@ final class PopOffsets {
     private final MessageStore store;
     private final PopRules rules;
     private final TableLimit limit;
+
+    /** The queues whose records are not applied yet, by group. */
+    private final OwnerCounts admitted = new OwnerCounts();
+
     private final MemoryAccount memory;
     private final LogLimiter logLimiter;
     private final Executor disk;
@@ -125,8 +131,26 @@ final class PopOffsets {
         return CompletableFuture.allOf(applied);
     }
 
+    /** Commits a record that adds pop state, which counts from now on. Otherwise clients that start together would also take the reserve. */
+    <T> CompletableFuture<T> admit(String group, long queues, Supplier<CompletableFuture<T>> commit) {
+        if (queues == 0) {
+            return commit.get();
+        }
+        synchronized (admitted) {
+            requireRoomFor(group, queues);
+            admitted.add(group, queues);
+        }
+        try {
+            return commit.get().whenComplete((applied, failure) -> admitted.add(group, -queues));
+        } catch (RuntimeException refused) {
+            admitted.add(group, -queues);
+            throw refused;
+        }
+    }
+
     /** Throws {@link RequestFailed} unless a group may get pop state for further queues. */
-    void requireRoomFor(String group, long added) {
+    void requireRoomFor(String group, long queues) {
+        long added = queues + admitted.usedBy(group);
         limit.require(group, added, ResponseCode.SYSTEM_ERROR);
         memory.require(
                 added,
