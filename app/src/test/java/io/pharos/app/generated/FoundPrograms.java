@@ -2,9 +2,11 @@ package io.pharos.app.generated;
 
 import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
 import io.pharos.app.generated.step.ClientSteps.UseClient;
+import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
@@ -21,6 +23,7 @@ import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.ProducerSteps.SendTimed;
 import io.pharos.app.generated.step.ProducerSteps.SendWithKey;
 import io.pharos.app.generated.step.PullSteps.Pull;
+import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.RepairSteps.Purge;
 import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
 import io.pharos.app.generated.step.RetentionSteps.SetRetention;
@@ -28,6 +31,7 @@ import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
+import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
 import io.pharos.app.generated.step.TopicSteps.SetDedupWindow;
 import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
 import io.pharos.app.generated.step.ViewSteps.QueryOffset;
@@ -139,6 +143,31 @@ final class FoundPrograms {
                     new Advance(2),
                     new LiteSteps.LiteConsumerIdles(),
                     new LiteSteps.PopLite(1, 3, false)),
+            single(
+                    "a Java consumer that has closed uses no last attempt",
+                    new UseClient(Clients.Kind.JAVA),
+                    new SetMaxRetries(GROUP, 0),
+                    SEND,
+                    new Pop(GROUP, QUEUE, true, 32, false)),
+            single(
+                    "an added queue delivers once the group has finished the earlier messages",
+                    new KeySteps.SetKeyLimit(GROUP, 1, 0),
+                    SEND,
+                    POP,
+                    new ResizeTopic(TOPIC, 3),
+                    new SendSingly(new QueueRef(TOPIC, "a", 2), 2),
+                    SEND),
+            single(
+                    "a running consumer starts its group in a topic that is created again",
+                    new CreateGroup("audit", new Group.Application(false, true), 1),
+                    new Pull("audit", 1, QUEUE, 32, true),
+                    new DeleteTopic(TOPIC),
+                    new CreateTopic(TOPIC, new Topic.Settings(2, false, 0)),
+                    SEND,
+                    new Pull("audit", 1, new QueueRef(TOPIC, "a", 0), 32, true),
+                    SEND,
+                    new StopConsumer("audit", 1),
+                    new Pull("audit", 1, QUEUE, 32, true)),
             twoGroups(
                     "a lost pop consumer uses no last attempt, although its group has pulled meanwhile",
                     new UseClient(Clients.Kind.GRPC),

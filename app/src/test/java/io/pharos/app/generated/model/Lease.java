@@ -85,7 +85,7 @@ public final class Lease {
     }
 
     /** The connection of its consumer has closed. */
-    void consumerLost() {
+    public void consumerLost() {
         hasLostConsumer = true;
     }
 

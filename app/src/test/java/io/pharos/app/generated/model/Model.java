@@ -131,6 +131,10 @@ public final class Model {
         Topic topic = new Topic(name, settings);
         brokers.forEach(broker -> topic.extendTo(broker, now()));
         topics.put(name, topic);
+        // Running consumers have subscribed to its name, and any of their requests may tell a broker.
+        groups().stream()
+                .filter(group -> !group.members().isEmpty())
+                .forEach(group -> group.subscribed(topic, List.of(), true, now()));
     }
 
     /** Gives a topic the queues that it lacks on a broker group, and its consumer groups the offsets there. */

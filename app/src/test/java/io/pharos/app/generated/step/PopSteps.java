@@ -210,6 +210,10 @@ public final class PopSteps {
                             client.acknowledge(delivery), () -> "the receipt of " + delivery + " was refused");
                 }
             }
+            if (kind == Clients.Kind.JAVA) {
+                // Each of its pops has a consumer of its own, which closes.
+                response.leases().forEach(Lease::consumerLost);
+            }
             if (queues.size() > 1 && isOrderKnown() && !takesTurns) {
                 checkPriorities(deliveries);
             }
