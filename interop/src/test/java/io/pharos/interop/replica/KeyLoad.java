@@ -1,5 +1,7 @@
 package io.pharos.interop.replica;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.PopConsumer;
@@ -13,7 +15,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** A group with order per key, of which one key stays blocked, and two clients of a broadcast. */
+/** A group with order per key and runs, of which one key stays blocked, and two clients of a broadcast. */
 final class KeyLoad extends SteppedLoad {
     private static final String TOPIC = "keyed";
     private static final String BROADCAST = "keyed-caches";
@@ -35,7 +37,7 @@ final class KeyLoad extends SteppedLoad {
         ConsumerBuilder builder = clients.consumer(TOPIC);
         Inspector.eventually("the groups").untilAsserted(() -> {
             BrokerClient master = clients.cluster.client(clients.cluster.awaitRepaired());
-            master.putGroup(GroupConfig.of(TOPIC).withAttributes(Map.of("key.max.inflight", "1")));
+            master.putGroup(GroupConfig.of(TOPIC).withAttributes(Map.of("key.max.inflight", "1", "key.max.run", "3")));
             master.putGroup(GroupConfig.of(BROADCAST).withAttributes(Map.of("pop.broadcast", "true")));
         });
         keyed = builder.startPopping();
@@ -63,17 +65,25 @@ final class KeyLoad extends SteppedLoad {
                     cache.receive(popped.message().text());
                     consumer.ack(popped);
                 }));
+        Set<Long> failedKeys = new HashSet<>();
         for (PoppedMessage popped : keyed.receive(KEYS, INVISIBLE, Duration.ZERO)) {
             long number = Long.parseLong(popped.message().text());
+            if (failedKeys.contains(number % KEYS)) {
+                // The rest of a run comes again after the message that has failed.
+                continue;
+            }
             if (unprocessed.headSet(number).stream().anyMatch(earlier -> earlier % KEYS == number % KEYS)) {
                 deliveries.receive(OUT_OF_ORDER);
             }
             if (number % KEYS == 0) {
+                failedKeys.add(0L);
                 keyed.changeInvisibleTime(popped, Duration.ofHours(6));
             } else if (number % 10 != 1 || popped.message().retries() > 0) {
                 unprocessed.remove(number);
                 deliveries.receive(popped.message().text());
                 keyed.ack(popped);
+            } else {
+                failedKeys.add(number % KEYS);
             }
         }
     }
