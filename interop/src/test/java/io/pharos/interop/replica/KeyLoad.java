@@ -1,7 +1,5 @@
 package io.pharos.interop.replica;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.PopConsumer;
@@ -10,9 +8,11 @@ import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.protocol.broker.GroupConfig;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** A group with order per key and runs, of which one key stays blocked, and two clients of a broadcast. */
