@@ -107,6 +107,8 @@ class CatalogUpgradeTest {
                 .connect()) {
             Producer producer =
                     client.producer().sendTimeout(Duration.ofMinutes(1)).start();
+            // The only name server stops next, so the producer needs its route first.
+            producer.send(Message.of("orders", "first"));
             CompletableFuture<Void> load = CompletableFuture.runAsync(
                     () -> {
                         while (!isDone.get()) {
