@@ -25,6 +25,7 @@ import io.pharos.broker.role.internal.Role;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.server.ServerMetrics;
@@ -53,6 +54,7 @@ public final class ClientsFeature implements Feature {
     private final QueueLocks locks;
     private final LockOwners lockOwners;
     private final ClientCalls calls;
+    private final Reconnections reconnections;
     private final Clients clients;
     private final StuckQueues stuck;
     private final MembersFile members;
@@ -84,8 +86,16 @@ public final class ClientsFeature implements Feature {
                 memory.open("queue_locks", MemoryBudget.Kind.STORED, RETAINED_PER_LOCK));
         lockOwners = new LockOwners(storage.state());
         calls = new ClientCalls(clock);
+        reconnections =
+                new Reconnections(calls, group -> PopMode.of(groups.find(group)).broadcast(), clock);
         clients = new Clients(
-                settings(config, context.memory()), clock, context.timer(), caughtUp, calls, locks, groups::isNotified);
+                settings(config, context.memory()),
+                clock,
+                context.timer(),
+                caughtUp,
+                reconnections,
+                locks,
+                groups::isNotified);
         Duration after = Duration.ofSeconds(config.get(BrokerKeys.STUCK_QUEUE_SECONDS));
         int queues = (int) Math.min(Integer.MAX_VALUE, context.memory().heapBytes() / HEAP_PER_QUEUE);
         stuck = new StuckQueues(
@@ -141,6 +151,10 @@ public final class ClientsFeature implements Feature {
 
     public Clients registry() {
         return clients;
+    }
+
+    public Reconnections reconnections() {
+        return reconnections;
     }
 
     public QueueLocks locks() {

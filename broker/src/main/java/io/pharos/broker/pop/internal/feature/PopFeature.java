@@ -145,7 +145,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
 
         this.cluster = cluster;
         this.threads = threads;
-        popModes = new PopModes(storage.state(), topics, clients.registry(), context.clock());
+        popModes = new PopModes(storage.state(), topics, clients.registry(), clients.reconnections(), context.clock());
         long heap = context.memory().heapBytes();
         PopService.Limits limits = new PopService.Limits(
                 heap / HEAP_PER_LEASE, (int) (heap / HEAP_PER_QUEUE), (int) (heap / HEAP_PER_POLL), context.memory());

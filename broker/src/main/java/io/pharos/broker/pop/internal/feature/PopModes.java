@@ -6,6 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
+import io.pharos.broker.client.internal.feature.Reconnections;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.group.internal.GroupCheck;
 import io.pharos.broker.pop.internal.KeyReports;
@@ -25,13 +26,13 @@ import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Handler;
 import io.pharos.store.StoreRefused;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the attributes of {@link PopMode} to the broker: their checks, their report and their metrics. Thread-safe. */
-record PopModes(StateLog log, Topics topics, Clients clients, Clock clock) implements PopClient.Members {
+record PopModes(StateLog log, Topics topics, Clients clients, Reconnections reconnections, Clock clock)
+        implements PopClient.Members {
     void enter(Contributions broker, PopService service, BiPredicate<String, String> isPulled, Executor disk) {
         broker.extend(GroupCheck.class, (before, after) -> check(after, service));
         KeyReports reports = service.keyReports();
@@ -100,11 +101,13 @@ record PopModes(StateLog log, Topics topics, Clients clients, Clock clock) imple
     @Override
     public @Nullable PopClient find(String group, Connection connection) {
         ConsumerGroup online = clients.group(group);
-        for (Member member : online == null ? List.<Member>of() : online.members()) {
+        if (online == null) {
+            return null;
+        }
+        for (Member member : online.members()) {
             if (member.connection().id() == connection.id()) {
-                return new PopClient(
-                        member.clientId(),
-                        Math.max(NamedPop.JUST_SUBSCRIBED, clock.wallMillis() - member.subscribedMillis()));
+                long age = clock.wallMillis() - reconnections.subscribedMillis(online, member);
+                return new PopClient(member.clientId(), Math.max(NamedPop.JUST_SUBSCRIBED, age));
             }
         }
         return null;

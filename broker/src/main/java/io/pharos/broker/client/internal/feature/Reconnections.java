@@ -1,0 +1,87 @@
+package io.pharos.broker.client.internal.feature;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pharos.base.Clock;
+import io.pharos.broker.client.ClientEvents;
+import io.pharos.broker.client.ConsumerGroup;
+import io.pharos.broker.client.Leaving;
+import io.pharos.broker.client.Member;
+import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.remoting.Connection;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * Remembers since when a client of a broadcast by pop has subscribed, across its connections. Apache RocketMQ's push consumer
+ * replaces its connection after a timeout, and does not say that it is the same subscriber. Passes all events on. Thread-safe.
+ */
+public final class Reconnections implements ClientEvents {
+    private static final int MAX_CLIENTS = 2_000;
+
+    private final ClientEvents next;
+    private final Predicate<String> broadcasts;
+
+    /** By group and client id. */
+    private final Cache<List<String>, Long> subscribedMillis;
+
+    Reconnections(ClientEvents next, Predicate<String> broadcasts, Clock clock) {
+        this.next = next;
+        this.broadcasts = broadcasts;
+        subscribedMillis = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(clock::monotonicNanos)
+                .maximumSize(MAX_CLIENTS)
+                .expireAfterWrite(PopMode.SILENCE)
+                .build();
+    }
+
+    /** When a member's client has subscribed, on this connection, another open one, or one that has recently closed. */
+    public long subscribedMillis(ConsumerGroup group, Member member) {
+        Long remembered = subscribedMillis.getIfPresent(List.of(group.name(), member.clientId()));
+        long earliest = remembered == null ? Long.MAX_VALUE : remembered;
+        for (Member other : group.members()) {
+            if (other.clientId().equals(member.clientId())) {
+                earliest = Math.min(earliest, other.subscribedMillis());
+            }
+        }
+        return earliest;
+    }
+
+    @Override
+    public void left(String group, Member member, Leaving reason) {
+        List<String> client = List.of(group, member.clientId());
+        if (reason == Leaving.UNREGISTERED || reason == Leaving.DROPPED) {
+            subscribedMillis.invalidate(client);
+        } else if (broadcasts.test(group)) {
+            subscribedMillis.asMap().merge(client, member.subscribedMillis(), Math::min);
+        }
+        next.left(group, member, reason);
+    }
+
+    @Override
+    public void tell(Member member, String group) {
+        next.tell(member, group);
+    }
+
+    @Override
+    public CompletionStage<?> ask(Connection connection) {
+        return next.ask(connection);
+    }
+
+    @Override
+    public void joined(String group, Member member) {
+        next.joined(group, member);
+    }
+
+    @Override
+    public void differs(String group, Member member, Member existingMember) {
+        next.differs(group, member, existingMember);
+    }
+
+    @Override
+    public void duplicate(String clientId, Connection existing, Connection duplicate, String consequence) {
+        next.duplicate(clientId, existing, duplicate, consequence);
+    }
+}
