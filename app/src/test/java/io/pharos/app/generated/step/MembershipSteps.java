@@ -1,6 +1,7 @@
 package io.pharos.app.generated.step;
 
 import io.pharos.admin.internal.catchup.CatchUp;
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -17,6 +18,13 @@ import java.util.concurrent.CompletableFuture;
 /** Broker groups that join and leave the cluster, and what holds while one is down. */
 public final class MembershipSteps {
     private MembershipSteps() {}
+
+    /** {@code pharos broker add}, which also gives the group its share of the slots. */
+    static void add(World world, Roster members, BrokerClient broker) {
+        CatchUp plan = CatchUp.of(members, broker, Set.of(CatchUp.Flag.ADD_ALL, CatchUp.Flag.EQUAL_USERS));
+        World.complete(new KeyMoves(world.admin())
+                .joining(plan.broker(), plan.preview().topics(), plan::run));
+    }
 
     /** {@code pharos broker add}, for a group that has just started if it was not running. */
     public record AddBroker(String broker) implements Step {
@@ -36,9 +44,7 @@ public final class MembershipSteps {
                 world.cluster.start(broker);
             }
             Roster members = Roster.read(world.admin());
-            World.complete(
-                    CatchUp.of(members, members.broker(broker), Set.of(CatchUp.Flag.ADD_ALL, CatchUp.Flag.EQUAL_USERS))
-                            .run());
+            add(world, members, members.broker(broker));
             world.model.topics().forEach(topic -> world.model.extend(topic, broker));
             world.reconnect();
             World.TOPICS.forEach(topic -> new ViewSteps.DescribeTopic(topic).run(world));

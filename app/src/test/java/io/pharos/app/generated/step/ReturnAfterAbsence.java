@@ -2,7 +2,6 @@ package io.pharos.app.generated.step;
 
 import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.catchup.Admission;
-import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
@@ -15,7 +14,6 @@ import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.model.Topic;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /** Group b is stopped and removed while a setting, a topic and the user's secret change. It then returns by {@code pharos broker add}. */
 public record ReturnAfterAbsence(String topic, Change change) implements Step {
@@ -93,10 +91,6 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
                 world.admin(),
                 Patience.LONG,
                 roster -> roster.isOutdated(BROKER) || roster.registered().contains(BROKER));
-        World.complete(CatchUp.of(
-                        members,
-                        Admission.target(members, BROKER),
-                        Set.of(CatchUp.Flag.ADD_ALL, CatchUp.Flag.EQUAL_USERS))
-                .run());
+        MembershipSteps.add(world, members, Admission.target(members, BROKER));
     }
 }
