@@ -121,9 +121,10 @@ final class PopOffsets {
         }
         long added =
                 seeks.stream().filter(seek -> state.find(seek.queue()) == null).count();
-        if (added > 0) {
-            requireRoomFor(queues.get(0).group(), added);
-        }
+        return added == 0 ? commit(seeks) : admit(queues.get(0).group(), added, () -> commit(seeks));
+    }
+
+    private CompletableFuture<Void> commit(List<PopChange.Seek> seeks) {
         CompletableFuture<?>[] applied = seeks.stream()
                 .map(seek -> log.add(seek).thenRun(() -> followed(seek.queue(), seek.offset())))
                 .toArray(CompletableFuture<?>[]::new);
