@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.QueueMapping;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +35,8 @@ final class RouteSnapshotFormat {
     private RouteSnapshotFormat() {}
 
     /** Encodes the published state while it may change. Each single topic and group is consistent. */
-    static byte[] write(RouteView view, QueueReservations reservations, int capacity) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(capacity);
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+    static void write(RouteView view, QueueReservations reservations, OutputStream out) throws IOException {
+        try (JsonGenerator json = JSON.createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
             json.writeStartObject();
             json.writeStringField("format", NAME);
             json.writeNumberField("version", VERSION);
@@ -53,10 +52,7 @@ final class RouteSnapshotFormat {
             // Last, so that a group that leaves meanwhile is in one of the two lists.
             writeAbsent(json, reservations.all());
             json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new IllegalStateException("writing to memory failed", impossible);
         }
-        return bytes.toByteArray();
     }
 
     private static void writeAbsent(JsonGenerator json, List<AbsentGroup> groups) throws IOException {

@@ -13,6 +13,8 @@ import io.pharos.protocol.route.KnownBody;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationDecoder;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -427,9 +429,9 @@ public final class Routes implements RouteSource {
         });
     }
 
-    /** Encodes the published routes as a snapshot. {@code capacity} is the expected size in bytes. */
-    byte[] copy(int capacity) {
-        return RouteSnapshotFormat.write(table.view(), table.reservations(), capacity);
+    /** Encodes the published routes as a snapshot, and leaves the stream open. */
+    void writeSnapshot(OutputStream out) throws IOException {
+        RouteSnapshotFormat.write(table.view(), table.reservations(), out);
     }
 
     private boolean isReady(Topic topic) {

@@ -23,8 +23,6 @@ public final class WarmCopy {
     /** The pause after a snapshot, as a multiple of its duration. A large, busy table thus costs 5 % of a core. */
     private static final int PAUSE_FACTOR = 19;
 
-    private static final int FIRST_CAPACITY = 1 << 16;
-
     private final Routes routes;
     private final GenerationalFile file;
     private final Clock clock;
@@ -33,7 +31,6 @@ public final class WarmCopy {
     private volatile long savedAtMillis = NEVER;
     private volatile long currentAtNanos;
     private long pauseUntilNanos;
-    private int capacity = FIRST_CAPACITY;
     private final AtomicLong failures = new AtomicLong();
     private volatile int corruptFiles;
 
@@ -101,9 +98,8 @@ public final class WarmCopy {
             return;
         }
         try {
-            byte[] content = routes.copy(capacity);
-            capacity = content.length + content.length / 8 + FIRST_CAPACITY;
-            file.write(content);
+            // In memory, the snapshot of a full table and its copies would take a third of the heap.
+            file.writeStreamed(routes::writeSnapshot);
             lastFailure = Optional.empty();
             savedRevision = revision;
             savedAtMillis = clock.wallMillis();

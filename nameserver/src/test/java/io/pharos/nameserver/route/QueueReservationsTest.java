@@ -155,7 +155,7 @@ class QueueReservationsTest {
             get(restarted.routes.restore(RouteSnapshotReader.read(bytes), Duration.ofMinutes(2)));
 
             assertThat(restarted.route("orders")).isEqualTo(A + " reserved {b=8}");
-            assertThat(restarted.routes.copy(0)).isEqualTo(bytes);
+            assertThat(RouteWorld.snapshotOf(restarted.routes)).isEqualTo(bytes);
         }
     }
 }

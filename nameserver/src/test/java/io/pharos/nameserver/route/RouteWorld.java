@@ -11,6 +11,7 @@ import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationDecoder;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -220,7 +221,7 @@ final class RouteWorld implements RouteEffects {
     }
 
     void restart() {
-        byte[] copy = routes.copy(64);
+        byte[] copy = snapshotOf(routes);
         for (long connection = 1; connection <= connections; connection++) {
             model.closed.add(connection);
         }
@@ -252,7 +253,7 @@ final class RouteWorld implements RouteEffects {
 
     /** Checks that the incrementally built routes equal those restored from their snapshot. */
     void checkRebuilt() {
-        Routes rebuilt = restored(routes.copy(64));
+        Routes rebuilt = restored(snapshotOf(routes));
         sameLines(RoutePicture.routes(routes), RoutePicture.routes(rebuilt));
     }
 
@@ -302,5 +303,15 @@ final class RouteWorld implements RouteEffects {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
+    }
+
+    static byte[] snapshotOf(Routes routes) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            routes.writeSnapshot(out);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return out.toByteArray();
     }
 }

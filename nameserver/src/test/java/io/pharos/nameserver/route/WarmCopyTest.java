@@ -194,7 +194,7 @@ class WarmCopyTest {
     @Test
     void truncatedSnapshotIsRejected() throws IOException {
         before.register(a, mapped(topics(1, "orders", "st"), "a", "st"), 1);
-        byte[] whole = before.routes.copy(64);
+        byte[] whole = RouteWorld.snapshotOf(before.routes);
         assertThat(RouteSnapshotReader.read(whole).groups()).hasSize(1);
         for (int length = 0; length < whole.length - 1; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
