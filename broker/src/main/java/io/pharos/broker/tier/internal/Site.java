@@ -33,14 +33,14 @@ public record Site(String directory, List<String> nameServers) {
         List<String> last = read(objects);
         if (store == null
                 || nameServers.isEmpty()
-                || last.size() < 3
+                || last.size() < 2
                 || !last.get(0).equals(store.id())) {
             return;
         }
         if (Collections.disjoint(last, names())) {
             throw new IOException(objects.url() + " belongs to a copy of this store at " + Quoted.bounded(last.get(1))
-                    + ", which has other name servers, so nothing is uploaded or deleted. If this broker is a copy, leave it"
-                    + " so. If the group has moved here and its old brokers are gone, delete the object " + KEY);
+                    + ", which has other name servers, so nothing is uploaded or deleted. If this broker is the copy, leave it so."
+ + " Otherwise stop that broker, and delete the object " + KEY);
         }
     }
 
@@ -48,7 +48,7 @@ public record Site(String directory, List<String> nameServers) {
     void record(ObjectStore objects, Catalog.Identity store) throws IOException {
         List<String> lines = new ArrayList<>(List.of(store.id()));
         lines.addAll(names());
-        if (!lines.equals(read(objects))) {
+        if (!nameServers.isEmpty() && !lines.equals(read(objects))) {
             objects.put(KEY, (String.join("\n", lines) + "\n").getBytes(UTF_8));
         }
     }

@@ -118,17 +118,17 @@ final class TierMaster {
         Site site = context.settings().site().get();
         if (!isReady) {
             site.check(context.objects(), log.catalog().identity());
-        }
-        if (!site.equals(recorded)) {
             Owner.require(context.objects(), log, context.settings());
-            site.record(context.objects(), Objects.requireNonNull(log.catalog().identity()));
-            recorded = site;
-        }
-        if (!isReady) {
             if (!log.catalog().intended().isEmpty()) {
                 log.commit(new CatalogChange.Intent(List.of(), context.clock().wallMillis()));
             }
             isReady = true;
+        }
+        // Last, because deletions must not depend on a write to a full bucket.
+        if (!site.equals(recorded)) {
+            Owner.require(context.objects(), log, context.settings());
+            site.record(context.objects(), Objects.requireNonNull(log.catalog().identity()));
+            recorded = site;
         }
     }
 
