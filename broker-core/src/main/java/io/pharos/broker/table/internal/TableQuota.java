@@ -1,5 +1,6 @@
 package io.pharos.broker.table.internal;
 
+import io.pharos.protocol.route.Names;
 import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.OwnerCounts;
@@ -148,7 +149,10 @@ public final class TableQuota {
                                 + shares.holding(creator)
                                 + "; delete unused ones, or raise PHAROS_HEAP of the broker and its name servers");
             }
-            requireRoutes(what, creator, more);
+            // A group that exists must be able to retry.
+            if (!added.stream().allMatch(name -> name.startsWith(Names.RETRY))) {
+                requireRoutes(what, creator, more);
+            }
             memory.require(
                     more,
                     shares.usedBy(creator),

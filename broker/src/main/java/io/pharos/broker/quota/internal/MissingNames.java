@@ -1,5 +1,6 @@
 package io.pharos.broker.quota.internal;
 
+import io.pharos.broker.request.internal.CatalogConnection;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.request.internal.Action;
@@ -56,7 +57,8 @@ public record MissingNames(CreationRequests requests, Topics topics, Groups grou
     }
 
     private static String ownerOf(Exchange exchange) {
-        return CreationRequests.ownerOf(
+        // A catch-up creates the topics of all teams, which another broker has already admitted.
+        return CatalogConnection.isSenderOf(exchange) ? CreationRequests.BROKER : CreationRequests.ownerOf(
                 exchange.credential(), exchange.connection().host());
     }
 }

@@ -1,5 +1,7 @@
 package io.pharos.broker.client.internal.feature;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
@@ -26,6 +28,9 @@ public final class Reconnections implements ClientEvents {
     /** By group and client id. */
     private final Cache<List<String>, Long> subscribedMillis;
 
+    /** The same for clients that are members again, which may take long to pop. */
+    private final Map<List<String>, Long> reconnected = new ConcurrentHashMap<>();
+
     Reconnections(ClientEvents next, Predicate<String> broadcasts, Clock clock) {
         this.next = next;
         this.broadcasts = broadcasts;
@@ -39,8 +44,8 @@ public final class Reconnections implements ClientEvents {
 
     /** When a member's client has subscribed, on this connection, another open one, or one that has recently closed. */
     public long subscribedMillis(ConsumerGroup group, Member member) {
-        Long remembered = subscribedMillis.getIfPresent(List.of(group.name(), member.clientId()));
-        long earliest = remembered == null ? Long.MAX_VALUE : remembered;
+        List<String> client = List.of(group.name(), member.clientId());
+        long earliest = Math.min(reconnected.getOrDefault(client, Long.MAX_VALUE), subscribedMillis.asMap().getOrDefault(client, Long.MAX_VALUE));
         for (Member other : group.members()) {
             if (other.clientId().equals(member.clientId())) {
                 earliest = Math.min(earliest, other.subscribedMillis());
@@ -52,10 +57,11 @@ public final class Reconnections implements ClientEvents {
     @Override
     public void left(String group, Member member, Leaving reason) {
         List<String> client = List.of(group, member.clientId());
+        Long earlier = reconnected.remove(client);
         if (reason == Leaving.UNREGISTERED || reason == Leaving.DROPPED) {
             subscribedMillis.invalidate(client);
         } else if (broadcasts.test(group)) {
-            subscribedMillis.asMap().merge(client, member.subscribedMillis(), Math::min);
+            subscribedMillis.asMap().merge(client, earlier == null ? member.subscribedMillis() : earlier, Math::min);
         }
         next.left(group, member, reason);
     }
@@ -72,6 +78,11 @@ public final class Reconnections implements ClientEvents {
 
     @Override
     public void joined(String group, Member member) {
+        List<String> client = List.of(group, member.clientId());
+        Long remembered = subscribedMillis.getIfPresent(client);
+        if (remembered != null) {
+            reconnected.merge(client, remembered, Math::min);
+        }
         next.joined(group, member);
     }
 
