@@ -193,6 +193,94 @@ class ReturningGroupTest {
                         () -> assertThat(TestCluster.read(b, "orders", 0)).hasSize(keepsData ? 1 : 0));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void snapshotFromBeforeAnAdmissionFollowsTheOperatorsDecision(boolean keepsData) throws Exception {
+        TestCluster.send(b, "orders", "purged");
+        stopB();
+        copyStore("b", "snapshot");
+        String address = b.ref().address();
+        String port = "listenPort=" + address.substring(address.indexOf(':') + 1);
+        ok("broker remove b -y", "topic purge orders -y");
+        startRefused(port);
+        ok("broker add b" + (keepsData ? " --keep-data -y" : ""));
+        stopB();
+        Files.move(directory.resolve("b"), directory.resolve("replaced"));
+        copyStore("snapshot", "b");
+        b = cluster.startBroker("b", SERVERS, port);
+
+        ok("group create after");
+        await().ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(TestCluster.read(b, "orders", 0)).hasSize(keepsData ? 1 : 0));
+    }
+
+    private void copyStore(String from, String to) throws Exception {
+        assertThat(new ProcessBuilder("cp", "-a", from, to)
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    @Test
+    void groupThatCannotFollowTheCatalogIsNotReopenedWithADeletedUser() throws Exception {
+        ok("drain b -y");
+        stopB();
+        ok("user delete shop -y");
+        b = cluster.startBroker("b", "authenticationEnabled=true", "accessReportOnly=true");
+
+        assertThat(cluster.fails("undrain b")).contains("lacks a change of users", "--keep-data");
+        stopB();
+        b = cluster.startBroker("b", SERVERS);
+        ok("undrain b");
+        assertThat(cluster.ok("user list")).doesNotContain("shop");
+    }
+
+    @Test
+    void keepDataAlsoEvensOutTheUsersOfAGroupThatIsAlreadyAdmitted() {
+        a.call(UserRequest.of(UserRequest.Kind.DELETE, "shop"));
+
+        ok("broker add b --keep-data -y");
+        assertThat(cluster.ok("user list")).doesNotContain("shop");
+    }
+
+    @Test
+    void undrainWarnsOfChangesThatTheCatalogDidNotBring() throws Exception {
+        cluster.startBroker("c", "authenticationEnabled=true", "accessReportOnly=true");
+        ok("drain b -y");
+        stopB();
+        ok("group create late");
+        b = cluster.startBroker("b", SERVERS);
+
+        assertThat(cluster.ok("undrain b")).contains("may lack changes", "pharos broker add b");
+        ok("broker add b");
+        assertThat(b.groups()).containsKey("late");
+    }
+
+    @Test
+    void revocationWhileOnlyASlaveRunsIsNoted() throws Exception {
+        cluster.startBroker("slave", SERVERS, "brokerName=b", "brokerId=1", "brokerRole=SLAVE");
+        await().until(() -> Roster.read(a.client()).lastAddressesOf("b").size() == 2);
+        cluster.stopBroker("b");
+        await().until(() -> Roster.read(a.client()).addressesOf("b").values().stream()
+                .noneMatch(addresses -> addresses.containsKey(0L)));
+
+        assertThat(cluster.run("user delete shop -y").out()).contains("deleted");
+        assertThat(cluster.ok("kv list PHAROS_CHANGED_b")).contains("USER:");
+    }
+
+    @Test
+    void noteOfAnEndedAbsenceDoesNotBlockALaterUndrain() throws Exception {
+        ok("kv put PHAROS_MISSED_b incomplete 0");
+        stopB();
+        ok("topic delete orders -y", "broker remove b -y");
+        startRefused();
+
+        ok("undrain b");
+        assertThat(b.topics()).doesNotContainKey("orders");
+    }
+
     private void startBWithoutItsDisk() throws Exception {
         cluster.startBroker("unmounted", SERVERS, "brokerName=b");
     }

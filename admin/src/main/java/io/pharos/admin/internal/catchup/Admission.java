@@ -2,6 +2,7 @@ package io.pharos.admin.internal.catchup;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.GroupNotes;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.frame.ResponseCode;
@@ -54,7 +55,10 @@ public final class Admission {
     }
 
     /** Makes a group a member on each name server, and returns the members once it has registered. */
-    public static Roster admit(Roster members, String name) {
+    public static Roster admit(Roster members, String name, boolean keepsData) {
+        if (members.isOutdated(name)) {
+            new GroupNotes(members, name).noteAdmission(keepsData);
+        }
         members.set(name, RosterEntry.State.MEMBER);
         Predicate<Roster> isListed = now -> now.addressesOf(name).values().stream()
                         .filter(addresses -> addresses.containsKey(0L))

@@ -126,6 +126,13 @@ public final class CatchUp {
     /** Plans the return of a drained or removed group; empty, without reading the other brokers, if the catalog has done all. */
     public static Optional<CatchUp> ofReturn(Roster members, BrokerClient target) {
         String name = target.name();
+        if (ClusterCatalog.isUnableToFollow(members, target) && new GroupNotes(members, name).hasChangedUsers()) {
+            throw AdminException.needsOtherCommand(
+                    AdminException.Kind.REJECTED,
+                    name
+                            + " lacks a change of users, and cannot fetch it; start it with Pharos 1.3 and the servers' credential,"
+                            + " or copy the users with 'pharos broker add " + name + " --keep-data'");
+        }
         List<String> later = ClusterCatalog.sync(target).laterTopics();
         boolean needsPlan = isRefused(members, name)
                 || (!later.isEmpty() && !target.topics().keySet().containsAll(later))
@@ -268,7 +275,7 @@ public final class CatchUp {
                 Step.of(this::edit).verifiedBy(() -> !copy.failures().isEmpty() || edits.areIn(Metadata.read(broker))));
         if (copy.failures().isEmpty()) {
             Roster now = isRefused(members, name()) || flags.contains(Flag.ACCEPT_STORE)
-                    ? Admission.admit(members, name())
+                    ? Admission.admit(members, name(), flags.contains(Flag.KEEP_DATA))
                     : members;
             execute(now, Step.of(this::finish).routing(edits::topics));
         }
@@ -314,7 +321,10 @@ public final class CatchUp {
     /** A new store under a drained group's name must not inherit its fence. */
     private String finish() {
         GroupNotes notes = new GroupNotes(members, name());
-        if (isRefused(members, name())) {
+        if (flags.contains(Flag.KEEP_DATA) && ClusterCatalog.isUnableToFollow(members, broker())) {
+            notes.clearChangedUsers();
+        }
+        if (isRefused(members, name()) || flags.contains(Flag.KEEP_DATA)) {
             notes.clearRemovals();
             // It withholds a kept topic until it has learned of its admission.
             var unused = ClusterCatalog.sync(broker());

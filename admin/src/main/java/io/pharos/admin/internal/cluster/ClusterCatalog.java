@@ -131,6 +131,22 @@ public final class ClusterCatalog {
                 : of(survey).withoutAbsent(survey).failures();
     }
 
+    /** A time after all changes that the running masters know. Their stamps can be ahead of every clock. */
+    public static long nextMillis(Roster members) {
+        return statuses(members, members.brokers(), false).values().stream()
+                .mapToLong(GetCatalogStatus.Status::nextMillis)
+                .max()
+                .orElse(members.client().poller().clock().wallMillis());
+    }
+
+    /** Whether a broker has said that it cannot follow the catalog. */
+    public static boolean isUnableToFollow(Roster members, BrokerClient broker) {
+        Partial<Map<BrokerClient, GetCatalogStatus.Status>> response = query(members, List.of(broker), false);
+        return response.value().values().stream().anyMatch(status -> !status.enabled())
+                || response.failures().stream()
+                        .anyMatch(failure -> failure.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+    }
+
     /** Lets a broker catch up, and returns what only an operator brings to it. */
     public static GetCatalogStatus.Details sync(BrokerClient broker) {
         AdminClient client = broker.client();

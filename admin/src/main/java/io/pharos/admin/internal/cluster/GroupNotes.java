@@ -2,6 +2,7 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.namesrv.DeleteKvConfig;
 import io.pharos.protocol.namesrv.PutKvConfig;
@@ -33,8 +34,40 @@ public record GroupNotes(Roster members, String broker) {
         clear(NoteKeys.DRAINED::equals);
     }
 
+    /** For a group that has got the users of the others by another way than the catalog. */
+    public void clearChangedUsers() {
+        clear(NoteKeys.changed(broker), GroupNotes::isUser);
+    }
+
+    public boolean hasChangedUsers() {
+        return read(NoteKeys.changed(broker)).keySet().stream().anyMatch(GroupNotes::isUser);
+    }
+
+    private static boolean isUser(String key) {
+        return key.startsWith(CatalogKind.USER + ":");
+    }
+
+    /** Returns whether the group has lacked a change that the catalog does not bring it. */
+    public boolean clearUnreached() {
+        boolean isNoted = members.isKept() && read(NoteKeys.UNREACHED).containsKey(broker);
+        if (isNoted) {
+            clear(NoteKeys.UNREACHED, broker::equals);
+        }
+        return isNoted;
+    }
+
+    /** Notes whether the group is admitted with its data. An earlier such decision stays. */
+    public void noteAdmission(boolean keepsData) {
+        if (keepsData || !read(NoteKeys.KEPT).containsKey(broker)) {
+            put(NoteKeys.KEPT, broker, keepsData ? ClusterCatalog.nextMillis(members) : 0, Integer.MAX_VALUE);
+        }
+    }
+
     private void clear(Predicate<String> keys) {
-        String namespace = NoteKeys.earlier(broker);
+        clear(NoteKeys.earlier(broker), keys);
+    }
+
+    private void clear(String namespace, Predicate<String> keys) {
         change(
                 namespace,
                 (address, table) -> table.keySet().stream()

@@ -91,6 +91,15 @@ final class ReturnGuard {
         absent.stream()
                 .filter(name -> !revokes || (!isRecorded && catalog.reaches(name)))
                 .forEach(name -> guard(name, isRecorded && catalog.reaches(name)));
+        if (revokes) {
+            // Its master is down, and it may be removed before the command is repeated.
+            outcomes.stream()
+                    .filter(outcome -> !outcome.ok())
+                    .map(Outcome::target)
+                    .filter(name ->
+                            members.registered().contains(name) && members.isMember(name) && members.lacksReplica(name))
+                    .forEach(name -> guard(name, isRecorded && catalog.reaches(name)));
+        }
         return Stream.concat(outcomes.stream(), failures.stream()).toList();
     }
 
@@ -98,7 +107,12 @@ final class ReturnGuard {
         GroupNotes notes = new GroupNotes(members, name);
         Sharing sharing = requireNonNull(plan.shared());
         String subject = sharing.subject();
+        boolean marks = removes || (revokes && !catchesUp);
         try {
+            if (marks && members.isMember(name) && members.versionsOf(name).noneMatch(RosterEntry::missedChange)) {
+                // They are left over from an absence that has ended.
+                notes.clearRemovals();
+            }
             if (catchesUp && subject != null) {
                 CatalogKind kind = sharing.kinds().iterator().next();
                 notes.put(
@@ -108,8 +122,10 @@ final class ReturnGuard {
                         revokes ? Integer.MAX_VALUE : MAX_NOTES);
             } else if (!catchesUp && (revokes || removes)) {
                 notes.put(NoteKeys.earlier(name), NoteKeys.INCOMPLETE, 0, Integer.MAX_VALUE);
+            } else if (!catchesUp && members.isRetired(name)) {
+                notes.put(NoteKeys.UNREACHED, name, 0, Integer.MAX_VALUE);
             }
-            if (removes || (revokes && !catchesUp)) {
+            if (marks) {
                 mark(name);
             }
         } catch (AdminException failure) {

@@ -51,7 +51,15 @@ public record Undrain(Roster members, BrokerClient broker, Optional<CatchUp> cat
             outcomes.addAll(new StopWrite(
                             members.isOutdated(broker.name()) ? Survey.one(broker.client(), broker.name()) : broker)
                     .resume(members));
-            new GroupNotes(members, broker.name()).clearDrained();
+            GroupNotes notes = new GroupNotes(members, broker.name());
+            notes.clearDrained();
+            if (notes.clearUnreached()) {
+                outcomes.add(new Outcome(
+                        broker.name(),
+                        true,
+                        "warning: the catalog did not reach it while it was down, so it may lack changes, such as a longer retention;"
+                                + " run 'pharos broker add " + broker.name() + "', and then 'pharos doctor'"));
+            }
         }
         return outcomes;
     }

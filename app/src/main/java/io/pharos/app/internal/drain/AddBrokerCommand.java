@@ -42,12 +42,13 @@ public final class AddBrokerCommand extends CatchUpCommand {
     protected int run() throws IOException {
         Roster roster = members();
         Set<CatchUp.Flag> flags = EnumSet.of(CatchUp.Flag.ADD_ALL, CatchUp.Flag.EQUAL_USERS);
-        if (keepData && roster.isOutdated(broker)) {
+        if (keepData) {
+            // Also in the second run, for a group that was admitted before it started.
             flags.add(CatchUp.Flag.KEEP_DATA);
-            if (!dryRun) {
+            if (!dryRun && roster.isOutdated(broker)) {
                 confirm("admit " + broker + ", whose deleted topics and purged messages then return");
                 // The operator may admit the group before it starts.
-                roster = Admission.find(roster, broker).isEmpty() ? Admission.admit(roster, broker) : roster;
+                roster = Admission.find(roster, broker).isEmpty() ? Admission.admit(roster, broker, true) : roster;
             }
         }
         if (roster.find(broker).map(RosterEntry::lostStore).isPresent()) {

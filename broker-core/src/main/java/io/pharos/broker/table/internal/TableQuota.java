@@ -1,6 +1,5 @@
 package io.pharos.broker.table.internal;
 
-import io.pharos.protocol.route.Names;
 import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.OwnerCounts;
@@ -11,6 +10,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.registration.RouteUsage;
+import io.pharos.protocol.route.Names;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,7 +243,7 @@ final class CatalogExchange {
         }
         // The operator may have admitted the group with its data before it started.
         backlog.apply(
-                own == null || repeatsRemovals ? 0 : awaitsOperator ? Backlog.UNDECIDED : own.admissionStamp(),
+                own == null || repeatsRemovals ? 0 : awaitsOperator ? Backlog.UNDECIDED : keptUntilMillis(own),
                 () -> sources.isMaster() && !directory.calls().isStopped());
         roster.values().removeIf(group -> group.state() != RosterEntry.State.MEMBER);
         reached.values().retainAll(roster.keySet());
@@ -259,6 +260,13 @@ final class CatalogExchange {
                 records.finish(hadOtherStore);
             }
         }
+    }
+
+    /** An earlier release has left no note, so any of its admissions may have been one with the data. */
+    private long keptUntilMillis(RosterEntry own) {
+        return own.admissionStamp() == 0
+                ? 0
+                : directory.notes(NoteKeys.KEPT).getOrDefault(own.name(), own.admissionStamp());
     }
 
     private void publish(boolean mayApply) {

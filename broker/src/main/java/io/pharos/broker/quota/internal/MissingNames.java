@@ -1,9 +1,9 @@
 package io.pharos.broker.quota.internal;
 
-import io.pharos.broker.request.internal.CatalogConnection;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.CatalogConnection;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.topic.Topics;
@@ -58,7 +58,9 @@ public record MissingNames(CreationRequests requests, Topics topics, Groups grou
 
     private static String ownerOf(Exchange exchange) {
         // A catch-up creates the topics of all teams, which another broker has already admitted.
-        return CatalogConnection.isSenderOf(exchange) ? CreationRequests.BROKER : CreationRequests.ownerOf(
-                exchange.credential(), exchange.connection().host());
+        return CatalogConnection.isSenderOf(exchange)
+                ? CreationRequests.BROKER
+                : CreationRequests.ownerOf(
+                        exchange.credential(), exchange.connection().host());
     }
 }

@@ -40,7 +40,7 @@ public record Site(String directory, List<String> nameServers) {
         if (Collections.disjoint(last, names())) {
             throw new IOException(objects.url() + " belongs to a copy of this store at " + Quoted.bounded(last.get(1))
                     + ", which has other name servers, so nothing is uploaded or deleted. If this broker is the copy, leave it so."
- + " Otherwise stop that broker, and delete the object " + KEY);
+                    + " Otherwise stop that broker, and delete the object " + KEY);
         }
     }
 

@@ -490,7 +490,7 @@ class TierFaultTest {
                 () -> startAt("10.0.0.2:/store", "10.0.0.2:9876", "10.0.0.3:9876"),
                 () -> startAt("10.0.0.2:/store", "10.0.0.7:9876"),
                 () -> master.site = new Site("10.0.0.2:/store", List.of("localhost:9876")),
-() -> startAt("10.0.0.4:/store", "127.0.0.1:9876"));
+                () -> startAt("10.0.0.4:/store", "127.0.0.1:9876"));
         for (Runnable step : steps) {
             step.run();
             master.work();

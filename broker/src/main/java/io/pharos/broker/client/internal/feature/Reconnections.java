@@ -1,7 +1,5 @@
 package io.pharos.broker.client.internal.feature;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
@@ -12,7 +10,9 @@ import io.pharos.broker.client.Member;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.remoting.Connection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -45,7 +45,9 @@ public final class Reconnections implements ClientEvents {
     /** When a member's client has subscribed, on this connection, another open one, or one that has recently closed. */
     public long subscribedMillis(ConsumerGroup group, Member member) {
         List<String> client = List.of(group.name(), member.clientId());
-        long earliest = Math.min(reconnected.getOrDefault(client, Long.MAX_VALUE), subscribedMillis.asMap().getOrDefault(client, Long.MAX_VALUE));
+        long earliest = Math.min(
+                reconnected.getOrDefault(client, Long.MAX_VALUE),
+                subscribedMillis.asMap().getOrDefault(client, Long.MAX_VALUE));
         for (Member other : group.members()) {
             if (other.clientId().equals(member.clientId())) {
                 earliest = Math.min(earliest, other.subscribedMillis());

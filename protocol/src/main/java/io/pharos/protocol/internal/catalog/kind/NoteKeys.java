@@ -13,6 +13,12 @@ public final class NoteKeys {
     /** In {@link #earlier}: a time, and then the keys of what differed on purpose when the group was drained, separated by spaces. */
     public static final String DRAINED = "drained";
 
+    /** The namespace with, for each admitted group, the catalog's time before which its operator has declined removals. */
+    public static final String KEPT = "PHAROS_KEPT";
+
+    /** The namespace of the retired groups that lack a change which the catalog does not bring them. */
+    public static final String UNREACHED = "PHAROS_UNREACHED";
+
     private NoteKeys() {}
 
     /** The namespace of the users, topics and consumer groups that the catalog has changed without a group. */
