@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +40,24 @@ class StoredCatalogTest {
                 assertThat(cluster.ok("quota list --broker b")).contains("orders");
             });
             cluster.ok("acl check clerk Pub Topic:orders --broker b");
+        }
+    }
+
+    /** Never regenerate this archive either. It has the name server too, and b was removed before a purged the topic orders. */
+    @Test
+    void removedGroupRepeatsAStoredPurge(@TempDir Path directory) throws Exception {
+        StoredMirrorTest.unzip("/formats/catalog-purged.zip", directory);
+        try (TestCluster cluster = new TestCluster(directory, 1)) {
+            BrokerClient a = cluster.startBroker("a", SERVERS);
+            cluster.launchBroker("b", SERVERS);
+            await().ignoreExceptions()
+                    .untilAsserted(
+                            () -> assertThat(cluster.ok("undrain b --dry-run")).contains("purge topic orders"));
+
+            cluster.ok("undrain b");
+            BrokerClient b = Roster.read(a.client()).broker("b");
+            assertThat(TestCluster.read(b, "orders", 0)).isEmpty();
+            assertThat(TestCluster.read(b, "kept", 0)).hasSize(1);
         }
     }
 }
