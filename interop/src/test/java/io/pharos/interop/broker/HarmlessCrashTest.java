@@ -16,6 +16,7 @@ import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.suite.internal.Tags;
@@ -25,6 +26,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -108,7 +110,10 @@ class HarmlessCrashTest {
         sendFive();
         Broker master = broker;
         broker = lab.broker(controlled());
+        broker.awaiting("two replicas in sync").until(() -> replicasInSync() == 2);
         awaitMark();
+        // A running master would take the slave out of the sync state set as soon as its connection closes.
+        master.child().freeze();
         broker.child().kill();
         master.child().kill();
 
@@ -150,6 +155,14 @@ class HarmlessCrashTest {
                 .until(() -> ByteBuffer.wrap(Files.readAllBytes(store().resolve("intact")))
                                 .getLong()
                         > 0);
+    }
+
+    private long replicasInSync() throws Exception {
+        Command response = client.call(controller, new GetSyncStateData(List.of("b")), Duration.ofMinutes(1))
+                .get();
+        return GetSyncStateData.decodeGroups(response.body()).get(0).replicas().stream()
+                .filter(GetSyncStateData.Replica::inSync)
+                .count();
     }
 
     private void sendFive() throws Exception {
