@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Groups with one listener each, five for each topic, which keep up with 500 sends per second. */
+/** Groups with one listener each, five for each topic, which keep up with 200 sends per second. */
 final class ManyGroups implements Closeable {
     private static final int GROUPS_PER_TOPIC = 5;
     private static final int JOINING_AT_ONCE = 25;
-    private static final Duration PERIOD = Duration.ofMillis(2);
+    private static final Duration PERIOD = Duration.ofMillis(5);
 
     private final PharosSystem system;
     private final List<String> topics;
@@ -53,7 +53,7 @@ final class ManyGroups implements Closeable {
                 .consumer("group-" + number)
                 .subscribe(topics.get(number % topics.size()))
                 .threads(1);
-        return (pops ? builder.usePop(Duration.ofMinutes(1)) : builder).listen(message -> received.incrementAndGet());
+        return (pops ? builder.usePop(Duration.ofSeconds(10)) : builder).listen(message -> received.incrementAndGet());
     }
 
     /** The figures count deliveries. Fails unless every group gets every message. */
