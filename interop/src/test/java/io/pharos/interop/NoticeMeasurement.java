@@ -85,11 +85,11 @@ class NoticeMeasurement {
             Map<String, BooleanSupplier> observers = new LinkedHashMap<>();
             observers.put("a watching client of Pharos", () -> !writable(pushed).contains("broker-a"));
             observers.put("the route at Pharos", () -> !writes(OURS));
-            observers.put("the route at the original", () -> !writes(THEIRS));
+            observers.put("the route at Apache RocketMQ", () -> !writes(THEIRS));
             observers.put(
-                    "a stock producer at Pharos", () -> !atOurs.brokers(TOPIC).contains("broker-a"));
+                    "Apache's producer at Pharos", () -> !atOurs.brokers(TOPIC).contains("broker-a"));
             observers.put(
-                    "a stock producer at the original",
+                    "Apache's producer at Apache RocketMQ",
                     () -> !atTheirs.brokers(TOPIC).contains("broker-a"));
 
             prime(atOurs, atTheirs, observers);
