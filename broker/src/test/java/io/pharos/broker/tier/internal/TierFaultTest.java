@@ -483,6 +483,21 @@ class TierFaultTest {
         assertThat(real.list("")).isNotEqualTo(before);
     }
 
+    /** Never change the text of this object, because later releases must read it. */
+    @Test
+    void storedSiteIsRead() throws IOException {
+        master.work();
+        String id = new String(real.get("site"), UTF_8).lines().findFirst().orElseThrow();
+        real.put("site", (id + "\n10.5.0.1:/data\n10.5.0.1:9876\n10.5.0.2:9876\n").getBytes(UTF_8));
+
+        startAt("10.9.0.1:/data", "10.9.0.1:9876");
+        assertThat(master.tier.status().problem()).contains("a copy of this store at 10.5.0.1:/data");
+
+        startAt("10.9.0.1:/data", "10.5.0.2:9876");
+        assertThat(master.tier.status().problem()).isEmpty();
+        assertThat(new String(real.get("site"), UTF_8)).isEqualTo(id + "\n10.9.0.1:/data\n10.5.0.2:9876\n");
+    }
+
     @Test
     void groupKeepsItsPrefixWhileItsMachinesAreReplaced() throws IOException {
         master.work();
