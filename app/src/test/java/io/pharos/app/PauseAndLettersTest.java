@@ -116,6 +116,19 @@ class PauseAndLettersTest {
     }
 
     @Test
+    void promotedLaneKeepsThePauseOfItsBaseGroup() {
+        cluster.ok("group create halted");
+        cluster.ok("group create successor --attribute lane.of=halted --attribute lane.percent=5");
+        cluster.ok("group pause halted");
+
+        cluster.ok("group promote successor");
+
+        assertThat(cluster.ok("group list")).contains("Group successor is paused.");
+        cluster.ok("group resume successor");
+        cluster.ok("group resume halted");
+    }
+
+    @Test
     void planKeepsItsRateAndLeavesLaterLetters() {
         cluster.ok("group create bulk");
         for (int i = 0; i < 80; i++) {
