@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.TopicRoutes;
@@ -204,6 +205,9 @@ class ReturningGroupTest {
         ok("broker remove b -y", "topic purge orders -y");
         startRefused(port);
         ok("broker add b" + (keepsData ? " --keep-data -y" : ""));
+        assertThat(cluster.ok("kv get PHAROS_KEPT b").strip())
+                .as("the stored form, which later releases must read")
+                .matches(keepsData ? "\\d{13}" : "0");
         stopB();
         Files.move(directory.resolve("b"), directory.resolve("replaced"));
         copyStore("snapshot", "b");
@@ -238,6 +242,41 @@ class ReturningGroupTest {
     }
 
     @Test
+    void keepDataDoesNotOpenAGroupThatCannotReadTheUsersSecrets() throws Exception {
+        Path admin = directory.resolve("admin.json");
+        ok("user create admin --super --save " + admin, "drain b -y");
+        stopB();
+        ok("user delete shop -y");
+        b = cluster.startBroker("b", "authenticationEnabled=true", "accessReportOnly=true");
+
+        String signed = " --credentials " + admin;
+        assertThat(cluster.fails("broker add b --keep-data -y" + signed)).contains("the same credential");
+        assertThat(cluster.fails("undrain b" + signed)).contains("lacks a change of users");
+    }
+
+    @Test
+    void refusedDeletionOfAGroupDoesNotHitItsSuccessor() throws Exception {
+        ok(
+                "group update billing --max-retries 7",
+                "group create canary --attribute lane.of=billing --attribute lane.percent=5");
+        TestCluster.send(b, "orders", "finished");
+        TestCluster.send(b, "orders", "owed");
+        b.commit("billing", "orders", 0, 1);
+        stopB();
+        ok("group delete billing -y");
+        b = cluster.startBroker("b", SERVERS);
+        await().until(() -> cluster.run("doctor").out().contains("not deleted"));
+
+        ok("group create billing");
+        await().until(() -> !cluster.run("doctor").out().contains("not deleted"));
+        ok("group delete canary -y");
+        var unused = ClusterCatalog.sync(b);
+
+        assertThat(b.groups().get("billing").retryMaxTimes()).isEqualTo(16);
+        assertThat(b.offsets().get("billing", "orders", 0)).isOne();
+    }
+
+    @Test
     void keepDataAlsoEvensOutTheUsersOfAGroupThatIsAlreadyAdmitted() {
         a.call(UserRequest.of(UserRequest.Kind.DELETE, "shop"));
 
@@ -251,6 +290,9 @@ class ReturningGroupTest {
         ok("drain b -y");
         stopB();
         ok("group create late");
+        assertThat(cluster.ok("kv get PHAROS_UNREACHED b").strip())
+                .as("the stored form, which later releases must read")
+                .isEqualTo("0");
         b = cluster.startBroker("b", SERVERS);
 
         assertThat(cluster.ok("undrain b")).contains("may lack changes", "pharos broker add b");

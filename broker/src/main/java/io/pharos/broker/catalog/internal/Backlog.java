@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.broker.access.internal.UserFields;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
@@ -215,23 +216,42 @@ final class Backlog {
         if (purges(offered) && ChangeTag.millisOf(offered.stampOf(Entry.PURGED)) >= keptUntilMillis) {
             tables.purge(key.name(), offered.purgedMillis());
         }
+        boolean isKept = false;
         if (deletes(offered)) {
             if (ChangeTag.millisOf(offered.stampOf(Entry.DELETED)) < keptUntilMillis
                     && key.kind().holdsMessages()) {
                 recorder.store(merged);
                 return;
             }
-            tables.delete(key, ChangeTag.millisOf(offered.stampOf(Entry.DELETED)));
+            isKept = !tryDelete(offered);
             recorder.store(Entry.empty(key)
                     .with(Map.of(Entry.DELETED, requireNonNull(offered.fields().get(Entry.DELETED)))));
         }
-        Map<String, String> local = tables.read(key);
+        Map<String, String> local = isKept ? null : tables.read(key);
         Map<String, String> wanted =
                 merged.latest() <= storeBegan ? adopted(item, merged) : wanted(item, known, merged, local);
         if (wanted != null && !wanted.equals(local)) {
             tables.write(key, wanted);
         }
         recorder.store(merged);
+    }
+
+    /**
+     * Returns false if a consumer group is in use, and has been created again. It then continues as that later group, because a
+     * further attempt would remove what that one is owed.
+     */
+    private boolean tryDelete(Entry entry) {
+        try {
+            tables.delete(entry.key(), ChangeTag.millisOf(entry.stampOf(Entry.DELETED)));
+            return true;
+        } catch (RequestFailed refused) {
+            if (entry.key().kind() == CatalogKind.GROUP
+                    && refused.code() == ResponseCode.INVALID_PARAMETER
+                    && entry.stampOf(Entry.CREATED) > entry.stampOf(Entry.DELETED)) {
+                return false;
+            }
+            throw refused;
+        }
     }
 
     private static @Nullable Map<String, String> adopted(Item item, Entry entry) {
