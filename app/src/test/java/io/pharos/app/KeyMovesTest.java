@@ -14,6 +14,9 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.Message;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.message.Records;
@@ -225,6 +228,33 @@ class KeyMovesTest {
 
         cluster.ok(remedy);
         await().until(() -> popAtB("billing") == 1);
+    }
+
+    /** Apache RocketMQ's orderly consumers trust their locks, and pull up to 20 s before they renew them. */
+    @Test
+    void pullWaitsAlthoughARestartHasLostItsLock() throws Exception {
+        moveOneKey();
+        cluster.ok("group create shipping");
+        brokers.values().forEach(broker -> broker.commit("shipping", "orders", 0, 0));
+        cluster.join(
+                brokers.get("broker-b"), "shipping", "worker", "CLUSTERING", Subscription.toTags("orders", "*", 1));
+        cluster.stopBroker("broker-b");
+        startBroker("broker-b");
+
+        assertThat(pullAtB("unordered")).isOne();
+        assertThat(pullAtB("shipping")).isZero();
+
+        brokers.get("broker-a").commit("shipping", "orders", 0, 1);
+        await().until(() -> pullAtB("shipping") == 1);
+    }
+
+    private int pullAtB(String group) {
+        PullMessage pull =
+                new PullMessage(false, group, "orders", 0, 0, 8, PullMessage.SUBSCRIPTION, 0, 0, "*", 0, "TAG", null);
+        return Records.of(brokers.get("broker-b")
+                        .call(pull, ResponseCode.PULL_NOT_FOUND)
+                        .body())
+                .size();
     }
 
     @Test

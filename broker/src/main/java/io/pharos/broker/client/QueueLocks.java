@@ -61,6 +61,11 @@ public final class QueueLocks {
 
     private final boolean releaseOnDisconnect;
     private long lastSweepNanos;
+
+    /** The groups that had members before the broker started, while those may still trust a lock. */
+    private Set<String> restored = Set.of();
+
+    private long restoredNanos;
     /** Set while this broker is the master of a group with failover. */
     private @Nullable LockOwners log;
 
@@ -308,6 +313,21 @@ public final class QueueLocks {
     public synchronized boolean isAnyHeld(String group) {
         long now = clock.monotonicNanos();
         return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(holder -> !isExpired(holder, now));
+    }
+
+    /** The broker has started, and these groups had members before. Not part of the public API. */
+    public synchronized void restore(Set<String> earlierGroups) {
+        restored = Set.copyOf(earlierGroups);
+        restoredNanos = clock.monotonicNanos();
+    }
+
+    /**
+     * As {@link #isAnyHeld}, but a lock may also be one that a restart has lost. Its holder pulls again before it renews that.
+     * Not part of the public API.
+     */
+    public synchronized boolean mayBeHeld(String group) {
+        return isAnyHeld(group)
+                || (restored.contains(group) && clock.monotonicNanos() - restoredNanos < ORPHAN_LIFETIME.toNanos());
     }
 
     /** The number of locks in all groups. */

@@ -1,5 +1,6 @@
 package io.pharos.broker.order.internal;
 
+import io.pharos.broker.client.QueueLocks;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.group.Groups;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The queues as a group reads them that asks for order: they end at a closed barrier. Other reads pass unchanged. Thread-safe. */
@@ -26,16 +26,15 @@ public final class OrderedQueues extends WaitingQueues {
     private final CutTable table = new CutTable();
     private final Barriers barriers;
     private final Groups groups;
-    private final Predicate<String> locksQueues;
+    private final QueueLocks locks;
 
     /** The topics that a pop has asked for in order. */
     private final Set<String> poppedInOrder = ConcurrentHashMap.newKeySet();
 
-    /** {@code locksQueues} tells whether a group has orderly consumers. */
-    public OrderedQueues(QueueSource stored, FeatureContext context, Groups groups, Predicate<String> locksQueues) {
+    public OrderedQueues(QueueSource stored, FeatureContext context, Groups groups, QueueLocks locks) {
         super(stored);
         this.groups = groups;
-        this.locksQueues = locksQueues;
+        this.locks = locks;
         barriers = new Barriers(table, context.config().get().get(BrokerKeys.BROKER_NAME), context.clock());
     }
 
@@ -53,11 +52,11 @@ public final class OrderedQueues extends WaitingQueues {
 
     /** Whether a group asks for order by its settings or its members. */
     boolean asksForOrder(GroupConfig group) {
-        return group.consumeMessageOrderly() || hasOrderPerKey(group.name()) || locksQueues.test(group.name());
+        return group.consumeMessageOrderly() || hasOrderPerKey(group.name()) || locksQueues(group.name());
     }
 
     boolean locksQueues(String group) {
-        return locksQueues.test(group);
+        return locks.isAnyHeld(group);
     }
 
     private boolean hasOrderPerKey(String group) {
@@ -106,7 +105,7 @@ public final class OrderedQueues extends WaitingQueues {
         if (group == null
                 || table.of(read.topic()).isEmpty()
                 || read.offset() < result.min()
-                || !(read.ordered() || locksQueues.test(group))) {
+                || !(read.ordered() || locks.mayBeHeld(group))) {
             return null;
         }
         long limit = barriers.limit(new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());

@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 /**
  * Tracks the connected clients, their queue locks, and stuck queues. {@link MembershipFeature} serves their requests.
@@ -123,7 +124,12 @@ public final class ClientsFeature implements Feature {
                 var unusedConfirmation = lockOwners.flush();
             });
         }
-        clients.expect(members.load());
+        var earlier = members.load();
+        clients.expect(earlier);
+        if (!config.get(ReplicationKeys.CONTROLLER_MODE)) {
+            locks.restore(
+                    earlier.stream().map(member -> member.membership().group()).collect(Collectors.toSet()));
+        }
         clients.onUnregistered((group, clientId) -> members.remove(group, clientId, background));
         broker.masterService(clients.masterService());
         broker.onConnectionClosed(clients::closed);
