@@ -9,6 +9,7 @@ import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
@@ -543,8 +544,8 @@ class CatalogTest {
         awaitEqual();
     }
 
-    @Test
-    void electedMasterHasItsGroupsCatalogAndCatchesUp() throws Exception {
+    /** Returns the settings of a replica of the group c. */
+    private String[] startController() throws Exception {
         String controller = "127.0.0.1:" + TestPorts.reserve();
         cluster.restartNameServer(
                 0,
@@ -554,7 +555,7 @@ class CatalogTest {
                         "controllerDLegerSelfId=n0",
                         "controllerRaftPortOffset=1",
                         SECURED.get(SECURED.size() - 1)));
-        String[] elected = {
+        return new String[] {
             "brokerName=c",
             "enableControllerMode=true",
             "controllerAddr=" + controller,
@@ -562,6 +563,51 @@ class CatalogTest {
             "slaveTimeout=30000",
             "leaveRelaySeconds=0"
         };
+    }
+
+    @Test
+    void electionAdmitsNoUserWhomTheOldMasterHasRefused() throws Exception {
+        String[] elected = startController();
+        List<BrokerClient> replicas = List.of(startGroup("c1", elected), startGroup("c2", elected));
+        await().until(() -> output("doctor").contains("running replicas in sync: 2"));
+        await().untilAsserted(() -> ok("broker add c"));
+        stopGroup("c2");
+        stopGroup("c1");
+        ok("user delete shop -y");
+        stopGroup("a");
+        stopGroup("b");
+        startGroup("c1", elected);
+        startGroup("c2", elected);
+        // The slave needs a round in which it sees its master.
+        await().during(Duration.ofSeconds(4)).until(() -> !sends(replicas.get(0), "shop", "shop-secret"));
+
+        await().untilAsserted(() -> ok("broker elect c"));
+
+        await().until(() -> sends(replicas.get(1), "admin", "admin-secret"));
+        assertThat(sends(replicas.get(1), "shop", "shop-secret")).isFalse();
+    }
+
+    @Test
+    void restoredBackupRefusesADeletedUserWhileTheOthersAreDown() throws Exception {
+        stopGroup("b");
+        ok("user delete shop -y");
+        stopGroup("a");
+        try (Stream<Path> files = Files.walk(directory.resolve("b"))) {
+            Files.delete(
+                    files.filter(file -> file.endsWith("store-id")).findFirst().orElseThrow());
+        }
+        startGroup("b");
+        var unused = ClusterCatalog.sync(b);
+
+        assertThat(sends(b, "shop", "shop-secret")).isFalse();
+        startGroup("a");
+        await().untilAsserted(() ->
+                assertThat(output("user list --broker b")).contains("admin").doesNotContain("shop"));
+    }
+
+    @Test
+    void electedMasterHasItsGroupsCatalogAndCatchesUp() throws Exception {
+        String[] elected = startController();
         List<BrokerClient> replicas = List.of(startGroup("c1", elected), startGroup("c2", elected));
         await().until(() -> output("doctor").contains("running replicas in sync: 2"));
         await().untilAsserted(() -> ok("broker add c", "group pause billing"));

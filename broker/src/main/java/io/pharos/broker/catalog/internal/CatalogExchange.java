@@ -44,6 +44,10 @@ final class CatalogExchange {
     private boolean hasLoadedNotes;
     private boolean hasReachedPeer;
     private boolean hasReachedAll;
+
+    /** Whether this slave leaves it to its master to withhold what has changed. That ends with its promotion. */
+    private boolean reliesOnMaster;
+
     private int unansweredRounds;
     private boolean hasCompared;
     private List<String> foreign = List.of();
@@ -137,7 +141,11 @@ final class CatalogExchange {
         boolean followsOwnMaster = hasOwnMaster && cause == Cause.TIMER;
         boolean areAll =
                 hasReachedPeer && (!notes.isEmpty() || !records.isEmpty()) && areAllMembers(masters, pages.keySet());
-        hasReachedAll |= followsOwnMaster || areAll;
+        hasReachedAll |= areAll;
+        if (reliesOnMaster && sources.isMaster()) {
+            ignoresRecords = false;
+        }
+        reliesOnMaster = followsOwnMaster || (reliesOnMaster && !sources.isMaster());
         ignoresRecords = followsOwnMaster || (pages.isEmpty() && (ignoresRecords || areAll));
         unansweredRounds = sources.isMaster()
                         && pages.isEmpty()
@@ -249,7 +257,10 @@ final class CatalogExchange {
         reached.values().retainAll(roster.keySet());
         if (own != null && (roster.isEmpty() || own.lostStore() != null)) {
             // The operator has removed every group that knew the changes, or they are meant for the earlier store.
-            notes.forget();
+            // A restored backup may lack them too, so it first needs the other groups.
+            if (roster.isEmpty() || hasReachedAll) {
+                notes.forget();
+            }
             records.forget();
         } else if (own != null && !reached.isEmpty()) {
             records.copy(reached, areAll);
@@ -274,13 +285,16 @@ final class CatalogExchange {
         List<Key> toKeep = backlog.retentions().collect(Collectors.toCollection(ArrayList::new));
         List<String> lines = new ArrayList<>(backlog.refusals());
         // The group that responds may have been down too.
-        notes.unapplied().filter(key -> !hasReachedAll).sorted().forEach(key -> {
-            keys.add(key);
-            toKeep.add(key);
-            lines.add(
-                    key
-                            + ": it has changed, and no running broker group has the change; start the others, or remove those that are gone");
-        });
+        notes.unapplied()
+                .filter(key -> !hasReachedAll && !reliesOnMaster)
+                .sorted()
+                .forEach(key -> {
+                    keys.add(key);
+                    toKeep.add(key);
+                    lines.add(
+                            key
+                                    + ": it has changed, and no running broker group has the change; start the others, or remove those that are gone");
+                });
         records.unsettled().filter(key -> !ignoresRecords).sorted().forEach(key -> {
             toKeep.add(key);
             if (key.kind() == CatalogKind.USER) {
