@@ -281,6 +281,20 @@ class KeyMovesTest {
     }
 
     @Test
+    void recoveryWithAnEmptyStoreMovesTheKeysInOrder() throws Exception {
+        start("-q 1");
+        brokers.get("broker-b").commit("billing", "orders", 0, 0);
+        cluster.stopBroker("broker-a");
+        Files.move(directory.resolve("broker-a"), directory.resolve("lost"));
+        startBroker("broker-a");
+
+        await().untilAsserted(() -> cluster.ok("recover broker-a --replica 0 -y"));
+
+        assertThat(slots().isFixed()).isTrue();
+        assertThat(slots().queues()).containsKeys("broker-a", "broker-b");
+    }
+
+    @Test
     void queuesThatMqadminClosesGiveUpTheirSlots() throws Exception {
         start("-q 2");
         cluster.ok("topic rebalance orders");

@@ -13,6 +13,7 @@ import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -261,6 +262,11 @@ public final class CatchUp {
     /** The run-time settings that are not copied, because the sources disagree on them. */
     public List<String> disputedSettings() {
         return edits.disputedSettings;
+    }
+
+    /** As {@link #run}, and the keys that move to the group keep their order. */
+    public Partial<Copied> runInOrder() {
+        return new KeyMoves(members.client()).joining(broker(), preview().topics(), this::run);
     }
 
     /** Applies the plan. A refused group gets its routes only once it is up to date. The failures are what the target has rejected. */

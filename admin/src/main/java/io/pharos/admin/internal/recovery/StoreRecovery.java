@@ -4,7 +4,9 @@ import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.recovery.RecoveryStep.Kind;
+import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.protocol.internal.roster.RosterEntry;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,8 @@ import java.util.Set;
  * @param isChosen whether the operator has chosen that replica. Only they know that the earlier disk is lost, and not just unmounted
  */
 record StoreRecovery(Roster roster, String name, long master, boolean isChosen) {
+    private static final int MAX_STEPS = 20;
+
     /** Empty if the master is registered with the recorded store. */
     Optional<RecoveryStep> next() {
         if (roster.isRetired(name)) {
@@ -51,12 +55,17 @@ record StoreRecovery(Roster roster, String name, long master, boolean isChosen) 
                     "It lacks ordered topics, whose keys would move out of order. To accept that, run 'pharos broker add "
                             + name + " --accept-store'.");
         }
+        List<String> text = new ArrayList<>(
+                List.of(problem, "The name servers accept the present one, and it gets what the other groups have."));
+        if (!plan.unconfirmed().isEmpty()) {
+            text.add("That includes these steps: " + Examples.of(plan.unconfirmed(), MAX_STEPS) + ".");
+        }
         return new RecoveryStep(
                 name,
                 Kind.ACCEPT_STORE,
                 List.of(),
-                List.of(problem, "The name servers accept the present one, and it gets what the other groups have."),
-                () -> plan.run().requireComplete());
+                text,
+                () -> plan.runInOrder().requireComplete());
     }
 
     private RecoveryStep choice(String... text) {

@@ -2,7 +2,6 @@ package io.pharos.app.internal.drain;
 
 import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.catchup.Copied;
-import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.DestructiveCommand;
@@ -23,10 +22,7 @@ abstract class CatchUpCommand extends DestructiveCommand {
         confirmSteps(plan.unconfirmed(), broker);
         return output().report(
                         "copied",
-                        dryRun
-                                ? new Partial<>(plan.preview(), List.of())
-                                : new KeyMoves(admin())
-                                        .joining(plan.broker(), plan.preview().topics(), plan::run),
+                        dryRun ? new Partial<>(plan.preview(), List.of()) : plan.runInOrder(),
                         copied -> print(output(), copied, broker));
     }
 
