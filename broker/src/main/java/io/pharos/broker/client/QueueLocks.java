@@ -2,6 +2,7 @@ package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.client.internal.LockOwners;
+import io.pharos.broker.client.internal.LostLocks;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.broker.role.internal.MasterService;
@@ -34,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueueLocks {
     private static final Duration LIFETIME = Duration.ofSeconds(60);
 
-    /** Clients trust a lock for 30 s after its renewal; the rest covers the response and the message being consumed. */
-    private static final Duration ORPHAN_LIFETIME = Duration.ofSeconds(35);
+    private static final Duration ORPHAN_LIFETIME = LostLocks.TRUSTED;
 
     private static final long NO_CONNECTION = -1;
 
@@ -61,11 +61,6 @@ public final class QueueLocks {
 
     private final boolean releaseOnDisconnect;
     private long lastSweepNanos;
-
-    /** The groups that had members before the broker started, while those may still trust a lock. */
-    private Set<String> restored = Set.of();
-
-    private long restoredNanos;
     /** Set while this broker is the master of a group with failover. */
     private @Nullable LockOwners log;
 
@@ -313,21 +308,6 @@ public final class QueueLocks {
     public synchronized boolean isAnyHeld(String group) {
         long now = clock.monotonicNanos();
         return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(holder -> !isExpired(holder, now));
-    }
-
-    /** The broker has started, and these groups had members before. Not part of the public API. */
-    public synchronized void restore(Set<String> earlierGroups) {
-        restored = Set.copyOf(earlierGroups);
-        restoredNanos = clock.monotonicNanos();
-    }
-
-    /**
-     * As {@link #isAnyHeld}, but a lock may also be one that a restart has lost. Its holder pulls again before it renews that.
-     * Not part of the public API.
-     */
-    public synchronized boolean mayBeHeld(String group) {
-        return isAnyHeld(group)
-                || (restored.contains(group) && clock.monotonicNanos() - restoredNanos < ORPHAN_LIFETIME.toNanos());
     }
 
     /** The number of locks in all groups. */

@@ -1,6 +1,7 @@
 package io.pharos.broker.order.internal;
 
 import io.pharos.broker.client.QueueLocks;
+import io.pharos.broker.client.internal.LostLocks;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.group.Groups;
@@ -27,14 +28,17 @@ public final class OrderedQueues extends WaitingQueues {
     private final Barriers barriers;
     private final Groups groups;
     private final QueueLocks locks;
+    private final LostLocks lostLocks;
 
     /** The topics that a pop has asked for in order. */
     private final Set<String> poppedInOrder = ConcurrentHashMap.newKeySet();
 
-    public OrderedQueues(QueueSource stored, FeatureContext context, Groups groups, QueueLocks locks) {
+    public OrderedQueues(
+            QueueSource stored, FeatureContext context, Groups groups, QueueLocks locks, LostLocks lostLocks) {
         super(stored);
         this.groups = groups;
         this.locks = locks;
+        this.lostLocks = lostLocks;
         barriers = new Barriers(table, context.config().get().get(BrokerKeys.BROKER_NAME), context.clock());
     }
 
@@ -105,7 +109,7 @@ public final class OrderedQueues extends WaitingQueues {
         if (group == null
                 || table.of(read.topic()).isEmpty()
                 || read.offset() < result.min()
-                || !(read.ordered() || locks.mayBeHeld(group))) {
+                || !(read.ordered() || locksQueues(group) || lostLocks.mayBeTrusted(group))) {
             return null;
         }
         long limit = barriers.limit(new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());

@@ -12,6 +12,7 @@ import io.pharos.broker.client.MembersFile;
 import io.pharos.broker.client.QueueLocks;
 import io.pharos.broker.client.StuckQueues;
 import io.pharos.broker.client.internal.LockOwners;
+import io.pharos.broker.client.internal.LostLocks;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
@@ -53,6 +54,7 @@ public final class ClientsFeature implements Feature {
     private final StorageFeature storage;
     private final Scheduler background;
     private final QueueLocks locks;
+    private final LostLocks lostLocks;
     private final LockOwners lockOwners;
     private final ClientCalls calls;
     private final Reconnections reconnections;
@@ -80,6 +82,7 @@ public final class ClientsFeature implements Feature {
         this.storage = storage;
         background = context.background();
         MemoryBudget memory = context.memory();
+        lostLocks = new LostLocks(clock);
         locks = new QueueLocks(
                 clock,
                 topics::find,
@@ -127,7 +130,7 @@ public final class ClientsFeature implements Feature {
         var earlier = members.load();
         clients.expect(earlier);
         if (!config.get(ReplicationKeys.CONTROLLER_MODE)) {
-            locks.restore(
+            lostLocks.restore(
                     earlier.stream().map(member -> member.membership().group()).collect(Collectors.toSet()));
         }
         clients.onUnregistered((group, clientId) -> members.remove(group, clientId, background));
@@ -161,6 +164,10 @@ public final class ClientsFeature implements Feature {
 
     public Reconnections reconnections() {
         return reconnections;
+    }
+
+    public LostLocks lostLocks() {
+        return lostLocks;
     }
 
     public QueueLocks locks() {
