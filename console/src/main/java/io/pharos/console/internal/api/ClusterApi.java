@@ -78,7 +78,7 @@ public final class ClusterApi implements AutoCloseable {
         new TopicApi(reader, writer, snapshots).register(routes);
         new RepairApi(writer).register(routes);
         new GroupApi(reader, writer, snapshots).register(routes);
-        new MessageApi(reader, writer, config, searches).register(routes);
+        new MessageApi(reader, writer, config, new SearchQueue(searches)).register(routes);
         new BrokerApi(reader, writer, drains).register(routes);
         new UserApi(reader, writer).register(routes);
         new QuotaApi(reader, writer).register(routes);

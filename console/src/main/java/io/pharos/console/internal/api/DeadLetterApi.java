@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Lists, exports, resends and drops a group's dead letters. A GET previews what a POST does. */
-record DeadLetterApi(AdminClient reader, AdminClient writer, MessageApi messages) {
+record DeadLetterApi(AdminClient reader, AdminClient writer, SearchQueue searches) {
     private static final String PATH = "/api/groups/{group}/dead-letters";
     private static final List<String> CONDITIONS = List.of("from", "to", "topic", "tag", "key", "cause");
     private static final int MAX_EXPORT_CHARS = 16 << 20;
@@ -30,8 +30,8 @@ record DeadLetterApi(AdminClient reader, AdminClient writer, MessageApi messages
     private static final long MAX_RESEND_SECONDS = 50;
 
     void register(Routes routes) {
-        routes.read(PATH, input -> messages.exclusively(() -> list(input)));
-        routes.read(PATH + "/export", input -> messages.exclusively(() -> export(input)));
+        routes.read(PATH, input -> searches.run(() -> list(input)));
+        routes.read(PATH + "/export", input -> searches.run(() -> export(input)));
         routes.read(
                 PATH + "/resend",
                 input -> RepairApi.preview(resender(input).plan(filter(input), DeadLetterResend.UNLIMITED)));

@@ -14,7 +14,6 @@ import io.pharos.admin.internal.message.TestSender;
 import io.pharos.admin.internal.message.TopicTail;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
-import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -27,8 +26,6 @@ import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -36,15 +33,14 @@ import java.util.function.Supplier;
 final class MessageApi {
     static final int DEFAULT_LIMIT = 50;
     static final int MAX_LIMIT = 200;
-    private static final int MAX_WAIT_SECONDS = 20;
 
     private final AdminClient reader;
     private final AdminClient writer;
     private final AdminConfig config;
 
-    private final Semaphore searches;
+    private final SearchQueue searches;
 
-    MessageApi(AdminClient reader, AdminClient writer, AdminConfig config, Semaphore searches) {
+    MessageApi(AdminClient reader, AdminClient writer, AdminConfig config, SearchQueue searches) {
         this.searches = searches;
         this.reader = reader;
         this.writer = writer;
@@ -52,12 +48,12 @@ final class MessageApi {
     }
 
     void register(Routes routes) {
-        routes.read("/api/topics/{topic}/messages", input -> exclusively(() -> find(input)));
-        routes.read("/api/topics/{topic}/trace", input -> exclusively(() -> trace(input)));
-        routes.readByPost("/api/topics/{topic}/tail", input -> exclusively(() -> tail(input)));
-        routes.readByPost("/api/topics/{topic}/scan", input -> exclusively(() -> scan(input)));
+        routes.read("/api/topics/{topic}/messages", input -> searches.run(() -> find(input)));
+        routes.read("/api/topics/{topic}/trace", input -> searches.run(() -> trace(input)));
+        routes.readByPost("/api/topics/{topic}/tail", input -> searches.run(() -> tail(input)));
+        routes.readByPost("/api/topics/{topic}/scan", input -> searches.run(() -> scan(input)));
         routes.change(HandlerType.POST, "/api/topics/{topic}/messages", this::send);
-        new DeadLetterApi(reader, writer, this).register(routes);
+        new DeadLetterApi(reader, writer, searches).register(routes);
     }
 
     private Object find(Input input) {
@@ -176,20 +172,5 @@ final class MessageApi {
         fields.put("truncated", preview.truncated());
         fields.put("waiting", preview.message().isWaiting());
         return fields;
-    }
-
-    Object exclusively(Supplier<Object> search) {
-        try {
-            if (!searches.tryAcquire(MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new ApiException(503, null, "other message searches are running; try again");
-            }
-        } catch (InterruptedException interrupted) {
-            throw AdminException.interrupted();
-        }
-        try {
-            return search.get();
-        } finally {
-            searches.release();
-        }
     }
 }

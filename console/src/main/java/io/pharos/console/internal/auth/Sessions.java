@@ -18,6 +18,10 @@ public final class Sessions {
     public static final Duration LIFETIME = Duration.ofHours(12);
     private static final int MAX_SESSIONS = 1000;
     private static final int MAX_FAILURES = 5;
+
+    /** Everybody behind a proxy has one address, so one person's mistakes must not reach this limit. */
+    private static final int MAX_FAILURES_OF_ADDRESS = 25;
+
     private static final Duration LOCKOUT = Duration.ofMinutes(1);
     private static final int MAX_TRACKED_ADDRESSES = 10_000;
 
@@ -78,17 +82,18 @@ public final class Sessions {
         if (users == null && cluster == null) {
             return Optional.empty();
         }
-        if (isLockedOut(address) || !logins.tryAcquire()) {
+        if (isLockedOut(name, address) || !logins.tryAcquire()) {
             throw new ThrottledException();
         }
         passwordChecks.acquireUninterruptibly();
         try {
-            if (isLockedOut(address)) {
+            if (isLockedOut(name, address)) {
                 throw new ThrottledException();
             }
             Supplier<Optional<User>> session = sessionOf(name, password);
             if (session.get().isEmpty()) {
                 failures.asMap().merge(address, 1, Integer::sum);
+                failures.asMap().merge(keyOf(name, address), 1, Integer::sum);
                 return Optional.empty();
             }
             byte[] bytes = new byte[32];
@@ -131,8 +136,14 @@ public final class Sessions {
                         cluster == null ? Optional.empty() : cluster.find(name).map(User::of));
     }
 
-    private boolean isLockedOut(String address) {
-        return failures.asMap().getOrDefault(address, 0) >= MAX_FAILURES;
+    private boolean isLockedOut(String name, String address) {
+        return failures.asMap().getOrDefault(keyOf(name, address), 0) >= MAX_FAILURES
+                || failures.asMap().getOrDefault(address, 0) >= MAX_FAILURES_OF_ADDRESS;
+    }
+
+    /** The hash bounds the size of a name that anybody can send. */
+    private static String keyOf(String name, String address) {
+        return address + " " + name.hashCode();
     }
 
     /** The user of a session, with the current role. A new password or the user's removal ends the session. */

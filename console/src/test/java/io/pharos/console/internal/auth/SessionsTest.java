@@ -7,6 +7,7 @@ import io.pharos.console.internal.auth.Sessions.User;
 import io.pharos.testkit.ManualClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,7 +68,7 @@ class SessionsTest {
     }
 
     @Test
-    void failedLoginsLockTheirAddressOutForAMinute() throws Exception {
+    void failedLoginsLockTheNameOutAtTheirAddressForAMinute() throws Exception {
         for (int i = 0; i < 5; i++) {
             assertThat(sessions.login("ann", "wrong", "host")).isEmpty();
         }
@@ -77,6 +78,20 @@ class SessionsTest {
         assertThat(sessions.login("ann", "password", "other host")).isPresent();
         clock.advance(Duration.ofMinutes(1));
         assertThat(sessions.login("ann", "password", "host")).isPresent();
+    }
+
+    @Test
+    void oneUsersFailuresDoNotLockOutOthersBehindTheSameProxy() throws Exception {
+        Files.writeString(file, "ann:viewer:" + HASH + "\n");
+        for (int i = 0; i < 25; i++) {
+            assertThat(sessions.login("ann", "password", "proxy")).isPresent();
+            if (i % 5 == 0) {
+                Files.writeString(file, "user" + i / 5 + ":viewer:" + HASH + "\n", StandardOpenOption.APPEND);
+            }
+            assertThat(sessions.login("user" + i / 5, "wrong", "proxy")).isEmpty();
+        }
+        assertThatThrownBy(() -> sessions.login("ann", "password", "proxy"))
+                .isInstanceOf(Sessions.ThrottledException.class);
     }
 
     @ParameterizedTest
