@@ -8,12 +8,12 @@ import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Rpc;
-import io.pharos.protocol.broker.GetGroupConfig;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.group.GroupPreview;
 import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
@@ -70,7 +70,7 @@ final class ConnectionCheck implements AutoCloseable {
         try {
             return Optional.of(Futures.join(first(
                     masters,
-                    address -> rpc.callChecked(address, new GetGroupConfig(group), context.requestTimeout())
+                    address -> rpc.callChecked(address, GroupPreview.of(group), context.requestTimeout())
                             .thenApply(response -> GroupConfig.decode(response.body())))));
         } catch (BrokerException refused) {
             return Optional.empty();

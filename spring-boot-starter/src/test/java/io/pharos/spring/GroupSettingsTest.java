@@ -150,6 +150,15 @@ class GroupSettingsTest extends StarterFixture {
         passive.run(context -> assertThat(context).hasNotFailed());
     }
 
+    @Test
+    void applicationThatMayNotCreateLeavesNoGroupBehind() {
+        application
+                .withBean(DeclaredGroup.class, () -> DeclaredGroup.named(group).withAttribute(KEYS, "1"))
+                .withPropertyValues("pharos.admin.auto-create=false")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("'create'"));
+        assertThat(admin.groups().list()).doesNotContain(group);
+    }
+
     static class Ordered {
         final List<String> seen = new CopyOnWriteArrayList<>();
 

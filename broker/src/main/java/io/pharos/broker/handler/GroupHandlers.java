@@ -24,6 +24,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.DeleteGroups;
+import io.pharos.protocol.internal.group.GroupPreview;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Audit;
@@ -143,6 +144,9 @@ public final class GroupHandlers {
     /** Creates an unknown group where automatic creation is on: the Proxy queries a group before its first use. */
     private Reply one(GetGroupConfig request, Exchange exchange) {
         if (!groups.contains(request.group()) && groups.mayCreate(request.group())) {
+            if (GroupPreview.isRequested(exchange.command().ext())) {
+                return Reply.ok(GroupConfig.of(request.group()).encode());
+            }
             groups.checkCreatable(request.group());
             policy.check(exchange, 1, false);
             groups.createAll(List.of(request.group()));

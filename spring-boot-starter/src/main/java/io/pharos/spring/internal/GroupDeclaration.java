@@ -111,7 +111,7 @@ final class GroupDeclaration {
                 new StringBuilder("pharos group update " + name + (declared.ordered() ? " --ordered" : ""));
         attributes.forEach((key, value) ->
                 command.append(" --attribute ").append(key).append('=').append(value));
-        return "change the declaration, or run '" + command + "'";
+        return "change the declaration, or run '" + command + "', with 'create' for a group that does not exist yet";
     }
 
     /** Unlike the admin's requests, it needs only the rights of a consumer. */
@@ -122,9 +122,13 @@ final class GroupDeclaration {
     /** Empty if a broker does not say. */
     private Optional<Boolean> exists() {
         try {
-            return Optional.of(groups().list().contains(name));
-        } catch (AdminFailure unknown) {
-            return Optional.empty();
+            // A user's list also lacks the groups that it may not see.
+            if (!groups().list().contains(name)) {
+                groups().describe(name);
+            }
+            return Optional.of(true);
+        } catch (AdminFailure failure) {
+            return failure.reason() == AdminFailure.Reason.NOT_FOUND ? Optional.of(false) : Optional.empty();
         }
     }
 

@@ -47,6 +47,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.group.GroupPreview;
 import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.GetColdDataInfo;
@@ -184,6 +185,10 @@ public final class QuotaFeature implements Feature {
             return null;
         }
         return (request, exchange, handler) -> {
+            if (request instanceof GetGroupConfig
+                    && GroupPreview.isRequested(exchange.command().ext())) {
+                return handler.get();
+            }
             missingNames.note(descriptor, request, exchange);
             return (!table.limitsUsersOrTopics() && sends.isIdle()) || CatalogConnection.isSenderOf(exchange)
                     ? handler.get()
