@@ -75,8 +75,8 @@ public final class AdminBuilder {
 
     /** Creates the admin. Connections are opened on first use. */
     public PharosAdmin connect() {
-        AdminClient client = Session.translate(
-                () -> new AdminClient(new AdminConfig(nameServers, requestTimeout, tls, credential), Clock.system()));
+        AdminClient client = Session.translate(() -> AdminClient.forTopicsAndGroups(
+                new AdminConfig(nameServers, requestTimeout, tls, credential), Clock.system()));
         client.leaveOut(retiredBrokers);
         return new PharosAdmin(new Session(client, new Scope(cluster, List.of())));
     }

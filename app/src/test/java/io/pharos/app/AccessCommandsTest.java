@@ -343,7 +343,7 @@ class AccessCommandsTest {
         admin("produce orders first");
         admin("group create billing");
         admin("user create oncall --save " + directory.resolve("oncall.json"));
-        admin("acl grant oncall Get,List *");
+        admin("acl grant oncall Get Topic:orders Group:billing Group:audit Topic:%DLQ%billing");
 
         deniedUntilGranted("group reset billing -t orders --queue 0 --offset 0", "Update Group:billing Topic:orders");
         String id = admin("group skip billing -t orders --queue 0 --dry-run -o json")

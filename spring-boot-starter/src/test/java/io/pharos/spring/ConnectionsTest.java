@@ -4,11 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.PharosAdmin;
+import io.pharos.admin.internal.access.AccessAdmin;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.testkit.BusyMachine;
 import io.pharos.testkit.TestCertificate;
 import io.pharos.testkit.TestPorts;
@@ -77,6 +85,11 @@ class ConnectionsTest extends StarterFixture {
                 "tls.server.trustCertPath", certificate.certificate().toString(),
                 "tls.client.certPath", certificate.certificate().toString(),
                 "tls.client.keyPath", certificate.key().toString()));
+        startServers(common, Map.of());
+    }
+
+    private void startServers(Map<String, String> shared, Map<String, String> ofBroker) throws Exception {
+        Map<String, String> common = new HashMap<>(shared);
         Map<String, String> keys = new HashMap<>(common);
         keys.putAll(Map.of("listenPort", Integer.toString(port), "dataDir", directory + "/nameserver"));
         servers.push(NameServer.start(NameServerConfig.reader().flags(keys).build(), Clock.system()));
@@ -97,6 +110,7 @@ class ConnectionsTest extends StarterFixture {
                 "1000",
                 "maxIndexNum",
                 "100000"));
+        common.putAll(ofBroker);
         servers.push(Broker.start(BrokerConfig.reader().flags(common).build(), Clock.system()));
     }
 
@@ -188,6 +202,47 @@ class ConnectionsTest extends StarterFixture {
                                 .hasMessageContaining("code 16");
                     }
                 });
+    }
+
+    @Test
+    void declarationsNeedRightsOnlyOnTheirOwnNames() throws Exception {
+        startServers(
+                Map.of("bindAddress", "127.0.0.1", "metricsPort", "-1"),
+                Map.of(
+                        "authenticationEnabled",
+                        "true",
+                        "authorizationEnabled",
+                        "true",
+                        "initAuthenticationUser",
+                        "{\"username\":\"root\",\"password\":\"" + SECRET + "\"}"));
+        try (AdminClient root = new AdminClient(
+                new AdminConfig(List.of("127.0.0.1:" + port), TIMEOUT, null, new Credential("root", SECRET)),
+                Clock.system())) {
+            AccessAdmin users = new AccessAdmin(root);
+            await().ignoreExceptions()
+                    .until(() -> !users.users(Scope.ALL).value().isEmpty());
+            Map.of("owner", AclAction.ALL, "reader", AclAction.SUB).forEach((user, action) -> {
+                users.create(Scope.ALL, user, SECRET, false);
+                users.put(
+                        Scope.ALL,
+                        user,
+                        List.of(AclEntry.allow("Topic:topic-*", action), AclEntry.allow("Group:group-*", action)));
+            });
+        }
+        ApplicationContextRunner team = application
+                .withBean(DeclaredTopic.class, () -> DeclaredTopic.named(topic).withQueues(2))
+                .withBean(DeclaredGroup.class, () -> DeclaredGroup.named(group).withOrder())
+                .withPropertyValues("pharos.name-server=127.0.0.1:" + port, "pharos.secret-key=" + SECRET);
+
+        team.withPropertyValues("pharos.access-key=owner").run(context -> {
+            PharosAdmin admin = context.getBean(PharosConnections.class).admin("");
+            assertThat(admin.topics().describe(topic).queues()).hasSize(2);
+            assertThat(admin.groups().isOrdered(group)).isTrue();
+            assertThatThrownBy(() -> admin.groups().describe("foreign")).hasMessageContaining("no permission");
+            assertThatThrownBy(admin::brokers).hasMessageContaining("no permission");
+        });
+        team.withPropertyValues("pharos.access-key=reader")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

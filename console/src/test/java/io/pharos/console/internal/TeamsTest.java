@@ -13,12 +13,15 @@ import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.SignIn;
 import io.pharos.console.internal.auth.UsersFile;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.GroupForbidden;
+import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +50,17 @@ class TeamsTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new TestCluster(directory);
+        Path credentials = Files.writeString(
+                directory.resolve("credentials.json"),
+                "{\"credentials\":[{\"accessKey\":\"peers\",\"secretKey\":\"peers-secret\"}]}");
+        Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
         BrokerClient anonymous = cluster.startSecuredBroker(
                 "a",
                 Map.of(
+                        "brokerSigned",
+                        "true",
+                        "credentialsFile",
+                        credentials.toString(),
                         "innerClientAuthenticationCredentials",
                         "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}"));
         broker = new BrokerClient(cluster.admin.signedBy(new Credential("root", "root-secret")), anonymous.ref());
@@ -175,10 +186,51 @@ class TeamsTest {
         assertThatThrownBy(() -> TopicExtension.extend(
                         List.of(shop), shop, TopicAdmin.defaults("shop-orders"), permission -> {}))
                 .hasMessageContaining("group bank-reports");
+        SetRequestMode pops = new SetRequestMode("shop-orders", "shop-billing", true, 0);
+        broker.call(pops);
+        broker.call(new SetRequestMode("bank-orders", "bank-billing", true, 0));
+        assertThat(TopicExtension.requestModes(List.of(shop))).containsExactly(pops);
+        broker.call(new GroupForbidden("bank-billing", "shop-orders", false));
+        assertThatThrownBy(() -> TopicExtension.extend(
+                        List.of(shop), shop, TopicAdmin.defaults("shop-orders"), permission -> {}))
+                .hasMessageContaining("group bank-billing");
+        assertThatThrownBy(broker::offsets).hasMessageContaining("plane broker");
         assertThatThrownBy(() -> new BrokerClient(
                                 cluster.admin.signedBy(new Credential("shop", "shop-secret")), broker.ref())
                         .topics())
                 .hasMessageContaining("no permission");
+    }
+
+    @Test
+    void whatATeamMayNotSeeIsNeitherMissingNorEmpty() throws Exception {
+        ApiClient shop = login("shop");
+        assertThat(body(shop, "GET", "/topics/bank-orders")).contains("no permission");
+        assertThat(body(shop, "GET", "/groups/bank-billing")).contains("no permission");
+        shop.expect(404, "GET", "/topics/shop-missing", "");
+        shop.expect(404, "GET", "/groups/shop-missing", "");
+        grant("shop", "Group:bank-billing", "Get");
+        assertThat(body(shop, "GET", "/groups/bank-billing/dead-letters")).contains("no permission");
+
+        root.expect(200, "POST", "/topics", "{'name':'bank-chats','queues':1,'attributes':['message.type=LITE']}");
+        for (String group : List.of("shop-gateways", "bank-gateways")) {
+            root.expect(
+                    200,
+                    "POST",
+                    "/groups",
+                    "{'name':'%s','attributes':['lite.bind.topic=bank-chats']}".formatted(group));
+        }
+        grant("shop", "Topic:bank-chats", "Pub,Sub");
+        TestCluster.makeDeadLetter(
+                broker,
+                "shop-gateways",
+                TestCluster.send(broker, "bank-chats", 0, new byte[1], "__LITE_TOPIC\1alice\2"));
+        assertThat(shop.get("/groups").toString()).contains("shop-billing", "shop-gateways", "\"failures\":[]");
+        assertThat(body(shop, "POST", "/groups/shop-gateways/dead-letters/resend"))
+                .contains("no permission");
+        grant("shop", "Topic:bank-chats", "Get");
+        assertThat(body(shop, "POST", "/groups/shop-gateways/dead-letters/resend"))
+                .contains("bank-gateways would receive them again");
+        assertThat(broker.ranges("bank-chats", 1).get(0).max()).isEqualTo(1);
     }
 
     @Test

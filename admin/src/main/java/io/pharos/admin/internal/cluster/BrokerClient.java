@@ -19,6 +19,7 @@ import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.broker.GetTopicStatsInfo;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.GroupTable;
+import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.SearchOffsetByTimestamp;
 import io.pharos.protocol.broker.TablePage;
 import io.pharos.protocol.broker.TopicStats;
@@ -32,6 +33,7 @@ import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.ListGroupLags;
+import io.pharos.protocol.internal.view.OwnView;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.KvTable;
@@ -48,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -152,6 +155,41 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                         name,
                         body,
                         json -> TopicConfigCodec.read(name, json, (member, value) -> value.skipChildren())));
+    }
+
+    /** The topics, for an operation on one of them. Denied if this user's list would hide it. */
+    public SortedMap<String, TopicConfig> topicsFor(String topic) {
+        return read(client.including(new GetAllTopicConfig(TablePage.WHOLE), topic, null), TopicTable::decode)
+                .topics();
+    }
+
+    /** The same for a group. */
+    public Map<String, GroupConfig> groupsFor(String group) {
+        return read(client.including(new GetAllGroupConfig(TablePage.WHOLE), null, group), GroupTable::decode)
+                .groups();
+    }
+
+    /** Whether this user's list lacks the groups of other users. */
+    public boolean hidesGroups() {
+        return client.hasOwnView()
+                && call(new GetAllGroupConfig(TablePage.WHOLE)).ext().get(OwnView.FIELD) != null;
+    }
+
+    /** The groups that have offsets in a topic or are bound to its lite topics, also those of other users. */
+    public Set<String> readersOf(String topic) {
+        Set<String> readers = new TreeSet<>();
+        read(client.including(new GetAllGroupConfig(TablePage.WHOLE), topic, null), GroupTable::decode)
+                .groups()
+                .forEach((name, config) -> {
+                    LiteGroup lite = LiteGroup.of(config);
+                    if (lite != null && lite.topic().equals(topic)) {
+                        readers.add(name);
+                    }
+                });
+        read(client.including(new GetAllConsumerOffset(), topic, null), OffsetTable::decode).entries().keySet().stream()
+                .filter(reader -> reader.topic().equals(topic))
+                .forEach(reader -> readers.add(reader.group()));
+        return readers;
     }
 
     public GroupTable groupTable() {

@@ -24,7 +24,7 @@ public record TopicRoutes(AdminClient client) {
      */
     public Map<String, TopicConfig> readableTopics(BrokerClient broker, String topic) {
         try {
-            return broker.topics();
+            return broker.topicsFor(topic);
         } catch (AdminException refused) {
             if (!refused.isMissingRight()) {
                 throw refused;

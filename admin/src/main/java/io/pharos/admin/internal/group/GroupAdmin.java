@@ -35,6 +35,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -95,7 +96,7 @@ public final class GroupAdmin {
     private record BrokerView(
             GroupState state,
             BrokerLag lag,
-            Map<String, Long> liteLag,
+            Map<String, OptionalLong> liteLag,
             Map<String, List<GroupFinding>> findings,
             Map<String, PopMembers> pops,
             List<SlotProblem> waits) {
@@ -141,7 +142,9 @@ public final class GroupAdmin {
         Partial<List<Group>> found = read(scope, broker -> view(broker, group::equals), (merged, views) -> merged);
         if (found.value().isEmpty()) {
             found.requireComplete();
-            List<String> known = Survey.of(client, scope, BrokerClient::groups).value().values().stream()
+            Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, broker -> broker.groupsFor(group));
+            tables.requireComplete();
+            List<String> known = tables.value().values().stream()
                     .flatMap(groups -> groups.keySet().stream())
                     .toList();
             throw AdminException.notFound("group", group, known, "see 'pharos group list'");
@@ -164,7 +167,7 @@ public final class GroupAdmin {
     public List<Outcome> create(Scope scope, String group, GroupChange settings) {
         ResourceNames.checkGroup(group);
         settings.check();
-        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
+        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, broker -> broker.groupsFor(group));
         tables.requireOneCluster();
         LaneAdmin.check(tables.value(), group, settings);
         return ChangeExecutor.run(ChangePlan.of(
@@ -200,7 +203,7 @@ public final class GroupAdmin {
     public List<Outcome> update(Scope scope, String group, GroupChange change) {
         ResourceNames.checkGroup(group);
         change.check();
-        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
+        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, broker -> broker.groupsFor(group));
         tables.requireOneCluster();
         LaneAdmin.check(tables.value(), group, change);
 
@@ -326,7 +329,7 @@ public final class GroupAdmin {
         Map<String, List<GroupFinding>> findings = client.map(
                 running.stream().filter(mayHaveFindings).toList(),
                 group -> GroupFinding.read(broker, group, state.online().get(group)));
-        Map<String, Long> liteLag = liteLag(broker, state);
+        Map<String, OptionalLong> liteLag = liteLag(broker, state);
         return new BrokerView(
                 state,
                 lag,
@@ -336,19 +339,24 @@ public final class GroupAdmin {
                 running.isEmpty() && liteLag.isEmpty() ? List.of() : SlotProblem.waitsAt(broker));
     }
 
-    /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to. */
-    private static Map<String, Long> liteLag(BrokerClient broker, GroupState state) {
-        Map<String, Long> lag = new HashMap<>();
+    /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to, so the lag is unknown to a user without Get on that. */
+    private static Map<String, OptionalLong> liteLag(BrokerClient broker, GroupState state) {
+        Map<String, OptionalLong> lag = new HashMap<>();
         for (String parent : Set.copyOf(state.liteParents().values())) {
             Command response = broker.call(
                     new ListLiteTopics(parent, "", 0),
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                     ResponseCode.TOPIC_NOT_EXIST,
-                    ResponseCode.INVALID_PARAMETER);
+                    ResponseCode.INVALID_PARAMETER,
+                    ResponseCode.NO_PERMISSION);
             if (response.code() == ResponseCode.SUCCESS) {
                 AdminClient.decode(broker.name(), response.body(), ListLiteTopics.Listing::decode)
                         .groups()
-                        .forEach(group -> lag.put(group.group(), group.lag()));
+                        .forEach(group -> lag.put(group.group(), OptionalLong.of(group.lag())));
+            } else if (response.code() == ResponseCode.NO_PERMISSION) {
+                state.liteParents().entrySet().stream()
+                        .filter(bound -> bound.getValue().equals(parent))
+                        .forEach(bound -> lag.put(bound.getKey(), OptionalLong.empty()));
             }
         }
         return lag;
@@ -380,11 +388,12 @@ public final class GroupAdmin {
         queues.sort(Comparator.comparing(QueueLag::topic));
         boolean broadcasting =
                 views.values().stream().anyMatch(view -> view.state().isBroadcasting(group));
+        List<OptionalLong> lite = views.values().stream()
+                .flatMap(view -> Stream.ofNullable(view.liteLag().get(group)))
+                .toList();
         long sum = queues.stream().mapToLong(QueueLag::lag).sum()
-                + views.values().stream()
-                        .mapToLong(view -> view.liteLag().getOrDefault(group, 0L))
-                        .sum();
-        Long lag = complete && !broadcasting ? sum : null;
+                + lite.stream().flatMapToLong(OptionalLong::stream).sum();
+        Long lag = complete && !broadcasting && !lite.contains(OptionalLong.empty()) ? sum : null;
         List<LeftTopic> left = LeftTopic.of(
                 views.values().stream().flatMap(view -> view.lag().left().getOrDefault(group, List.of()).stream()),
                 QueueLag::topic,

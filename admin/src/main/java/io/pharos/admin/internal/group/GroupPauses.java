@@ -34,7 +34,7 @@ public record GroupPauses(AdminClient client) {
         if (ResourceNames.isSystemGroup(group)) {
             throw AdminException.rejected("a system group cannot be paused");
         }
-        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, BrokerClient::groups);
+        Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, broker -> broker.groupsFor(group));
         tables.requireOneCluster();
         List<String> known = tables.value().values().stream()
                 .flatMap(groups -> groups.keySet().stream())

@@ -73,7 +73,7 @@ public record LaneAdmin(AdminClient client) {
     /** Closing returns once the base group has what the lane has not finished. */
     public List<Outcome> setClosed(Scope scope, String lane, boolean closed) {
         ResourceNames.checkGroup(lane);
-        Survey<GroupConfig> found = Survey.locate(client, scope, "group", lane, BrokerClient::groups);
+        Survey<GroupConfig> found = Survey.locate(client, scope, "group", lane, broker -> broker.groupsFor(lane));
         found.requireOneCluster();
         return ChangeExecutor.run(ChangePlan.of(
                         ChangePlan.Kind.ADDITIVE,
@@ -114,7 +114,7 @@ public record LaneAdmin(AdminClient client) {
     /** Makes a lane an ordinary group that continues where its base group is. It keeps the settings that it has inherited. */
     public List<Outcome> promote(Scope scope, String lane) {
         ResourceNames.checkGroup(lane);
-        Survey<GroupConfig> found = Survey.locate(client, scope, "group", lane, BrokerClient::groups);
+        Survey<GroupConfig> found = Survey.locate(client, scope, "group", lane, broker -> broker.groupsFor(lane));
         Map.Entry<BrokerClient, GroupConfig> own = found.value().entrySet().stream()
                 .filter(entry -> LaneSettings.of(entry.getValue()) != null)
                 .findFirst()

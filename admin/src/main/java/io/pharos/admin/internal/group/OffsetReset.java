@@ -215,7 +215,7 @@ public final class OffsetReset {
     }
 
     private String applyTo(BrokerClient broker, List<Move> planned) {
-        if (!broker.groups().containsKey(group)) {
+        if (!broker.groupsFor(group).containsKey(group)) {
             broker.putGroup(GroupConfig.of(group));
         }
         long millis = time == null ? LATEST : time.toEpochMilli();

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -153,10 +152,7 @@ public final class DeadLetterResend {
 
     /** {@code copy} gets each letter, and what it must run once the letter is no longer pending. */
     private long copyAll(LetterQueue queue, LetterFilter filter, BiConsumer<MessageRecord, Runnable> copy) {
-        boolean byOffset = filter.isAll() && !prefersMarks(queue);
-        if (byOffset) {
-            queue.broker().putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
-        }
+        boolean byOffset = filter.isAll() && tryCreateResendGroup(queue);
         long copied = 0;
         for (QueueCursor cursor = queue.cursor(queue.pendingFrom()); cursor.hasNext(); ) {
             List<Long> done = new ArrayList<>();
@@ -179,8 +175,21 @@ public final class DeadLetterResend {
     }
 
     /** The offset belongs to a group that all teams share, whereas marks need only the rights on the team's own. */
-    private boolean prefersMarks(LetterQueue queue) {
-        return client.hasOwnView() && queue.range().countFrom(queue.pendingFrom()) <= DropDeadLetters.MAX_PER_QUEUE;
+    private boolean tryCreateResendGroup(LetterQueue queue) {
+        boolean marksSuffice = queue.range().countFrom(queue.pendingFrom()) <= DropDeadLetters.MAX_PER_QUEUE;
+        if (marksSuffice && queue.broker().hidesGroups()) {
+            return false;
+        }
+        try {
+            queue.broker().putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
+            return true;
+        } catch (AdminException refused) {
+            if (!marksSuffice || !refused.isMissingRight()) {
+                throw refused;
+            }
+            requireMarks(queue, 0);
+            return false;
+        }
     }
 
     /** Without a filter one offset says it all, which every broker can store. */
@@ -277,24 +286,17 @@ public final class DeadLetterResend {
 
     /** A lite group reads no retry topic, so its dead letters go back to their names in the parent. */
     private String topicFor(BrokerClient target) {
-        Map<String, GroupConfig> groups = target.groups();
-        LiteGroup lite = LiteGroup.of(groups.get(group));
+        LiteGroup lite = LiteGroup.of(target.groups().get(group));
         if (lite == null) {
             requireRetryReader(target);
             return Names.RETRY + group;
         }
-        Set<String> others = new TreeSet<>();
-        groups.forEach((name, config) -> {
-            LiteGroup other = LiteGroup.of(config);
-            if (other != null && other.topic().equals(lite.topic())) {
-                others.add(name);
-            }
-        });
-        target.offsets().entries().keySet().stream()
-                .filter(reader -> reader.topic().equals(lite.topic()))
-                .forEach(reader -> others.add(reader.group()));
+        if (allowsOtherGroups) {
+            return lite.topic();
+        }
+        Set<String> others = target.readersOf(lite.topic());
         others.remove(group);
-        if (!others.isEmpty() && !allowsOtherGroups) {
+        if (!others.isEmpty()) {
             throw AdminException.rejected("the dead letters of a lite group go back to topic " + lite.topic()
                     + ", so the groups " + String.join(", ", others) + " would receive them again; to accept that, run"
                     + " 'pharos dlq resend " + group + " --all-groups'");
@@ -330,7 +332,12 @@ public final class DeadLetterResend {
         if (!new TopicRoutes(client).isWriteStopped(holder)) {
             return holder;
         }
-        return Survey.locate(client, new Scope(holder.ref().cluster(), List.of()), "group", group, BrokerClient::groups)
+        return Survey.locate(
+                        client,
+                        new Scope(holder.ref().cluster(), List.of()),
+                        "group",
+                        group,
+                        broker -> broker.groupsFor(group))
                 .value()
                 .keySet()
                 .stream()

@@ -85,7 +85,7 @@ public final class DeadLetters {
     /** A caller that may not list the groups cannot be told of a misspelt one. */
     private static Map<String, GroupConfig> groupsOrAssumed(BrokerClient broker, String group) {
         try {
-            return broker.groups();
+            return broker.groupsFor(group);
         } catch (AdminException refused) {
             if (!refused.isMissingRight()) {
                 throw refused;
@@ -97,7 +97,7 @@ public final class DeadLetters {
     /** Throws, suggesting the nearest name, if no broker has the group. */
     public void requireGroup(String group) {
         ResourceNames.checkGroup(group);
-        Survey.locate(client, Scope.ALL, "group", group, BrokerClient::groups);
+        Survey.locate(client, Scope.ALL, "group", group, broker -> broker.groupsFor(group));
     }
 
     /** Resends all pending dead letters at once. */

@@ -85,12 +85,17 @@ public final class AdminClient implements AutoCloseable {
     }
 
     public AdminClient(AdminConfig config, Poller poller, @Nullable Duration probeTimeout) {
+        this(config, poller, probeTimeout, null);
+    }
+
+    private AdminClient(
+            AdminConfig config, Poller poller, @Nullable Duration probeTimeout, OwnView.@Nullable Purpose ownView) {
         this.config = config;
         this.poller = poller;
         timer = new EventLoop("admin-timer");
         workers = Executors.newCachedThreadPool(task -> new Thread(task, "admin-worker"));
         aliases = new ConcurrentHashMap<>();
-        ownView = null;
+        this.ownView = ownView;
         Clock clock = poller.clock();
         RemotingClientConfig defaults = RemotingClientConfig.DEFAULT;
         RemotingClientConfig remoting = new RemotingClientConfig(
@@ -118,7 +123,13 @@ public final class AdminClient implements AutoCloseable {
         aliases = shared.aliases;
         client = shared.client;
         stalls = shared.stalls;
+        leftOut = shared.leftOut;
         this.ownView = ownView;
+    }
+
+    /** A client for operations on single topics and groups, which then need rights only on those. See {@link OwnView}. */
+    public static AdminClient forTopicsAndGroups(AdminConfig config, Clock clock) {
+        return new AdminClient(config, Poller.blocking(clock), null, OwnView.Purpose.CHANGE);
     }
 
     /** A client that signs as another user. It shares the threads and connections of this one, and must not be closed. */
@@ -138,7 +149,18 @@ public final class AdminClient implements AutoCloseable {
 
     /** Whether lists may lack the topics and groups of other users. */
     public boolean hasOwnView() {
-        return ownView != null;
+        return ownView != null && config.credential() != null;
+    }
+
+    /** A client whose queries are answered in full or denied. It must not be closed. */
+    public AdminClient withWholeView() {
+        Credential user = config.credential();
+        return user == null ? this : signedBy(user);
+    }
+
+    /** A query for a list that a broker denies rather than omit this topic or group. */
+    public Request including(Request query, @Nullable String topic, @Nullable String group) {
+        return ownView != null && hasOwnView() ? new OwnView(query, ownView, topic, group) : query;
     }
 
     public List<String> nameServers() {

@@ -57,7 +57,7 @@ public final class LiteTopicAdmin {
 
     private Survey<TopicConfig> locate(Scope scope, String topic) {
         ResourceNames.checkTopic(topic);
-        Survey<TopicConfig> brokers = Survey.locate(client, scope, "topic", topic, BrokerClient::topics);
+        Survey<TopicConfig> brokers = Survey.locate(client, scope, "topic", topic, broker -> broker.topicsFor(topic));
         if (!brokers.value().isEmpty() && brokers.value().values().stream().noneMatch(LiteTopics::isParent)) {
             throw AdminException.rejected(LiteTopics.notAParent(topic));
         }

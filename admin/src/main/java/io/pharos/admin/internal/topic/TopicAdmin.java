@@ -103,7 +103,7 @@ public final class TopicAdmin {
     /** The brokers that have a topic. Throws if there is none. */
     public Survey<TopicConfig> locate(Scope scope, String topic) {
         ResourceNames.checkTopic(topic);
-        return Survey.locate(client, scope, "topic", topic, BrokerClient::topics);
+        return Survey.locate(client, scope, "topic", topic, broker -> broker.topicsFor(topic));
     }
 
     /** As {@link #locate} for reading messages, which needs no right to list topics. The settings may be incomplete. */
@@ -131,7 +131,7 @@ public final class TopicAdmin {
     public List<Outcome> create(Scope scope, String topic, TopicChange settings) {
         ResourceNames.checkTopic(topic);
         TopicConfig fresh = settings.applyTo(defaults(topic));
-        Survey<Map<String, TopicConfig>> tables = Survey.of(client, scope, BrokerClient::topics);
+        Survey<Map<String, TopicConfig>> tables = Survey.of(client, scope, broker -> broker.topicsFor(topic));
         tables.requireOneCluster();
         Map<BrokerClient, TopicConfig> elsewhere = holders(tables, topic);
         KeyMoves moves = new KeyMoves(client);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntConsumer;
 
 /**
@@ -66,21 +67,22 @@ public final class TopicExtension {
                         .filter(group -> !ResourceNames.isSystemGroup(group))
                         .forEach(group -> subscriptions.add(new GroupTopic(group, topic.name()))));
         List<GroupTable> tables = sources.stream().map(BrokerClient::groupTable).toList();
-        if (target.client().hasOwnView()) {
-            requireVisible(subscriptions, tables);
-        }
         List<SetRequestMode> modes = requestModes(sources).stream()
                 .filter(mode -> mode.topic().equals(topic.name()))
                 .toList();
-        if (!subscriptions.isEmpty()
-                || !modes.isEmpty()
-                || tables.stream().anyMatch(table -> bansAnyFrom(table, topic.name()))) {
+        Set<String> concerned = new TreeSet<>();
+        subscriptions.forEach(reader -> concerned.add(reader.group()));
+        modes.forEach(mode -> concerned.add(mode.group()));
+        tables.forEach(table -> table.forbidden().keySet().stream()
+                .filter(group -> bans(table, group, topic.name()))
+                .forEach(concerned::add));
+        if (!concerned.isEmpty()) {
             Map<String, GroupConfig> groups = new TreeMap<>();
             tables.forEach(table -> table.groups().forEach(groups::putIfAbsent));
-            groups.keySet()
-                    .removeIf(group -> !subscriptions.contains(new GroupTopic(group, topic.name()))
-                            && modes.stream().noneMatch(mode -> mode.group().equals(group))
-                            && tables.stream().noneMatch(table -> bans(table, group, topic.name())));
+            groups.keySet().retainAll(concerned);
+            concerned.stream()
+                    .filter(group -> !groups.containsKey(group))
+                    .forEach(group -> requireVisible(target, group, topic.name()));
             groups.keySet().removeAll(target.groups().keySet());
             groups.values().forEach(target::putGroup);
             put.accept(CLOSED);
@@ -90,13 +92,15 @@ public final class TopicExtension {
         put.accept(topic.permission());
     }
 
-    /** A group that the caller cannot see would get no offsets, and skip messages. */
-    private static void requireVisible(Set<GroupTopic> subscriptions, List<GroupTable> tables) {
-        for (GroupTopic reader : subscriptions) {
-            if (tables.stream().noneMatch(table -> table.groups().containsKey(reader.group()))) {
-                throw AdminException.rejected("topic " + reader.topic() + " is consumed by group " + reader.group()
-                        + ", which this user may not change; ask an operator to extend the topic");
-            }
+    /** A group that the caller cannot see would get no offsets, request mode or read ban. */
+    private static void requireVisible(BrokerClient broker, String group, String topic) {
+        try {
+            broker.groupsFor(group);
+        } catch (AdminException refused) {
+            throw refused.isMissingRight()
+                    ? AdminException.rejected("topic " + topic + " has offsets or settings of group " + group
+                            + ", which this user may not change; ask an operator to extend the topic")
+                    : refused;
         }
     }
 
@@ -156,10 +160,6 @@ public final class TopicExtension {
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
             }
         }
-    }
-
-    private static boolean bansAnyFrom(GroupTable table, String topic) {
-        return table.forbidden().keySet().stream().anyMatch(group -> bans(table, group, topic));
     }
 
     private static boolean bans(GroupTable table, String group, String topic) {

@@ -14,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -94,10 +95,18 @@ public abstract class ClientCommand implements Callable<Integer> {
     /** A client that is closed when the command ends. */
     protected final AdminClient admin() {
         if (admin == null) {
-            admin = new AdminClient(connection(), Clock.system());
+            admin = concernsTopicsAndGroups()
+                    ? AdminClient.forTopicsAndGroups(connection(), Clock.system())
+                    : new AdminClient(connection(), Clock.system());
             admin.onWarning(text -> output().notice("warning: " + text));
         }
         return admin;
+    }
+
+    /** The other commands need the whole cluster's tables. */
+    private boolean concernsTopicsAndGroups() {
+        CommandLine parent = commandLine().getParent();
+        return parent != null && Set.of("topic", "group", "dlq").contains(parent.getCommandName());
     }
 
     /** The members of the cluster, as they were when the command first needed them. */

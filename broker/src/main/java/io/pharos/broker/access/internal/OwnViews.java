@@ -6,6 +6,7 @@ import io.pharos.broker.request.internal.Resource;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.GetAllGroupConfig;
+import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GetAllTopicConfig;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
@@ -101,15 +102,20 @@ record OwnViews(String user, boolean isForChange, Predicate<Resource> isVisible)
                                     all.groups(),
                                     group -> hasGroup(group)
                                             || readsOwnLiteTopics(all.groups().get(group))),
-                            select(all.forbidden(), this::hasGroup))
+                            visibleBans(all))
                     .encode();
         }
         if (request instanceof GetAllConsumerOffset) {
             ConsumerOffsets all = ConsumerOffsets.decode(body);
-            Predicate<String> isOwn = key -> hasGroup(key.substring(key.indexOf('@') + 1))
-                    || (isForChange && hasTopic(key.substring(0, key.indexOf('@'))));
+            Predicate<String> isOwn =
+                    key -> hasReader(key.substring(key.indexOf('@') + 1), key.substring(0, key.indexOf('@')));
             return new ConsumerOffsets(all.dataVersion(), select(all.offsets(), isOwn), select(all.resets(), isOwn))
                     .encode();
+        }
+        if (request instanceof GetAllRequestModes) {
+            return GetAllRequestModes.encodeTable(GetAllRequestModes.decodeTable(body).stream()
+                    .filter(mode -> hasReader(mode.group(), mode.topic()))
+                    .toList());
         }
         if (request instanceof GetSlots) {
             return GetSlots.encode(GetSlots.decodeStatus(body).stream()
@@ -131,8 +137,20 @@ record OwnViews(String user, boolean isForChange, Predicate<Resource> isVisible)
                 .encode();
     }
 
+    private Map<String, Map<String, Integer>> visibleBans(GroupTable all) {
+        Map<String, Map<String, Integer>> bans = new TreeMap<>(all.forbidden());
+        bans.replaceAll((group, byTopic) -> select(byTopic, topic -> hasReader(group, topic)));
+        bans.values().removeIf(Map::isEmpty);
+        return bans;
+    }
+
+    /** A change of a topic also concerns the groups of other users that read it. */
+    private boolean hasReader(String group, String topic) {
+        return hasGroup(group) || (isForChange && hasTopic(topic));
+    }
+
     /** A group's deletion must see its dead letters, or it would leave them behind. */
-    private boolean hasTopic(String topic) {
+    boolean hasTopic(String topic) {
         return isVisible.test(Resource.topic(topic))
                 || (isForChange
                         && topic.startsWith(Names.DEAD_LETTERS)
@@ -145,7 +163,7 @@ record OwnViews(String user, boolean isForChange, Predicate<Resource> isVisible)
         return lite != null && hasTopic(lite.topic());
     }
 
-    private boolean hasGroup(String group) {
+    boolean hasGroup(String group) {
         return isVisible.test(Resource.group(group));
     }
 

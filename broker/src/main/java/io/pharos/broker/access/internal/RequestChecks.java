@@ -10,11 +10,13 @@ import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.broker.storage.internal.MessageLookup.Scope;
+import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
@@ -24,10 +26,13 @@ import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.view.OwnView;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
+import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.Interceptor;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
+import io.pharos.server.access.AccessRules;
+import io.pharos.server.access.Plane;
 import io.pharos.server.config.Settings;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
@@ -107,6 +112,26 @@ public final class RequestChecks {
             }
             return null;
         };
+    }
+
+    /** The table of all offsets is on the broker plane, but a user's own view of it is a client's query. */
+    public @Nullable Gate withOwnViews(RequestDescriptor<?> descriptor, @Nullable Gate plane, AccessRules rules) {
+        if (plane == null
+                || !descriptor.spec().equals(GetAllConsumerOffset.SPEC)
+                || isListed(unauthenticated, descriptor)) {
+            return plane;
+        }
+        Gate clientPlane = rules.gate(descriptor.spec(), Plane.CLIENT);
+        return (connection, command) -> {
+            Gate gate = command.ext().get(OwnView.FIELD) != null && enforcesRights(connection, command)
+                    ? clientPlane
+                    : plane;
+            return gate == null ? null : gate.check(connection, command);
+        };
+    }
+
+    private boolean enforcesRights(Connection connection, Command command) {
+        return access.evaluator.isAuthorizing() && !access.isReportOnly() && !access.isBypassed(connection, command);
     }
 
     private static Denial notAServer(Account account) {
@@ -189,12 +214,8 @@ public final class RequestChecks {
             Account account = access.accountOf(exchange);
             OwnView.Purpose purpose =
                     OwnView.purposeOf(request, exchange.command().ext());
-            if (account != null
-                    && purpose != null
-                    && access.evaluator.isAuthorizing()
-                    && !access.isReportOnly()
-                    && !access.isBypassed(exchange.connection(), exchange.command())) {
-                return ownView(request, purpose, account, exchange, handler.get());
+            if (account != null && purpose != null && enforcesRights(exchange.connection(), exchange.command())) {
+                return ownView(request, purpose, account, exchange, handler);
             }
             // The whitelists name remoting requests. They do not exempt the gRPC calls that are translated into those.
             boolean isRemoting = !(exchange.connection() instanceof VerifiedConnection);
@@ -229,12 +250,12 @@ public final class RequestChecks {
                 OwnView.Purpose purpose,
                 Account account,
                 Exchange exchange,
-                CompletionStage<Reply> whole) {
+                Supplier<CompletionStage<Reply>> whole) {
             Predicate<List<Need>> isAllowed =
-                    needs -> access.evaluator.deny(account, needs, descriptor.plane(), exchange.connection()) == null;
+                    needs -> access.evaluator.deny(account, needs, Plane.CLIENT, exchange.connection()) == null;
             boolean isForChange = purpose == OwnView.Purpose.CHANGE;
             if (isForChange && isAllowed.test(needsOf(descriptor.resourcesOf(request)))) {
-                return whole;
+                return whole.get();
             }
             Set<AclAction> any = isForChange
                     ? Set.of(AclAction.GET, AclAction.CREATE, AclAction.UPDATE, AclAction.DELETE)
@@ -243,7 +264,15 @@ public final class RequestChecks {
                     account.name(),
                     isForChange,
                     resource -> isAllowed.test(access.needs.of(List.of(resource), any, any)));
-            return whole.thenApplyAsync(reply -> view.reduce(request, reply), lookups);
+            String topic = exchange.command().ext().get(OwnView.TOPIC_FIELD);
+            if (topic != null && !view.hasTopic(topic)) {
+                access.require(exchange, Action.GET, Resource.topic(topic));
+            }
+            String group = exchange.command().ext().get(OwnView.GROUP_FIELD);
+            if (group != null && !view.hasGroup(group)) {
+                access.require(exchange, Action.GET, Resource.group(group));
+            }
+            return whole.get().thenApplyAsync(reply -> view.reduce(request, reply), lookups);
         }
 
         /**

@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.view;
 
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.GetAllGroupConfig;
+import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GetAllTopicConfig;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
@@ -17,10 +18,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A query that a broker reduces to what concerns the signer, so it needs no right on the whole cluster. Other brokers ignore the field.
+ *
+ * @param topic the broker denies the query if the view would hide this topic, so that its absence means that it does not exist
+ * @param group the same for a group
  */
-public record OwnView(Request query, Purpose purpose) implements Request {
+public record OwnView(
+        Request query,
+        Purpose purpose,
+        @Nullable String topic,
+        @Nullable String group) implements Request {
+    public static final String TOPIC_FIELD = "pharosOwnTopic";
+    public static final String GROUP_FIELD = "pharosOwnGroup";
+
     /** In the response, the field names the user, provided that the broker enforces rights. */
     public static final String FIELD = "pharosOwnView";
+
+    public OwnView(Request query, Purpose purpose) {
+        this(query, purpose, null, null);
+    }
 
     /** What the response is for. */
     public enum Purpose {
@@ -37,6 +52,7 @@ public record OwnView(Request query, Purpose purpose) implements Request {
             boolean isList = request instanceof GetAllTopicConfig
                     || request instanceof GetAllGroupConfig
                     || request instanceof GetAllConsumerOffset
+                    || request instanceof GetAllRequestModes
                     || request instanceof GetPopConsumers
                     || request instanceof ListGroupLags
                     || (request instanceof GetSlots slots && slots.topic() == null);
@@ -67,6 +83,12 @@ public record OwnView(Request query, Purpose purpose) implements Request {
     public ExtFields toExt() {
         ExtFields.Builder all = ExtFields.builder();
         query.toExt().forEach(all::put);
+        if (topic != null) {
+            all.put(TOPIC_FIELD, topic);
+        }
+        if (group != null) {
+            all.put(GROUP_FIELD, group);
+        }
         return all.put(FIELD, purpose.name()).build();
     }
 

@@ -35,6 +35,7 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.server.AccessSetup;
+import io.pharos.server.access.AccessRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +67,7 @@ public final class AccessFeature implements Feature {
     private final UserService users;
     private final FirstUsers firstUsers;
     private final RequestChecks checks;
+    private final AccessRules rules;
     private final Map<Integer, RequestDescriptor<?>> descriptors = new ConcurrentHashMap<>();
     private final AtomicBoolean storing = new AtomicBoolean();
 
@@ -75,6 +77,7 @@ public final class AccessFeature implements Feature {
         this.context = context;
         this.storage = storage;
         this.access = access;
+        rules = setup.rules();
         users = new UserService(access, setup, storage.state(), context.memory(), context.clock());
         firstUsers = new FirstUsers(access, setup, context);
         checks = new RequestChecks(access, context.config().get(), storage.store(), lookups);
@@ -123,7 +126,8 @@ public final class AccessFeature implements Feature {
             broker.onStart(this::warnOfHiddenUsers);
             broker.authentication((descriptor, plane) -> {
                 descriptors.put(descriptor.spec().code(), descriptor);
-                return users.protection().gate(descriptor, checks.gate(descriptor, plane));
+                return users.protection()
+                        .gate(descriptor, checks.gate(descriptor, checks.withOwnViews(descriptor, plane, rules)));
             });
             broker.stage(Stage.AUTHORIZE, checks::step);
         } else {
