@@ -18,6 +18,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.client.utils.MessageUtil;
@@ -130,7 +131,8 @@ public final class ReceiverAgent {
     }
 
     private void push(ConsumerSpec wish, Ledger ledger) throws Exception {
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(wish.group());
+        DefaultMQPushConsumer consumer =
+                new DefaultMQPushConsumer(wish.group(), Signing.hook(), new AllocateMessageQueueAveragely());
         consumer.setNamesrvAddr(nameServers);
         consumer.setPollNameServerInterval(wish.number("routePollMillis", ROUTE_POLL_MILLIS));
         consumer.setConsumeFromWhere(wish.from());

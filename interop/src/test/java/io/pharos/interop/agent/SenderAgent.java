@@ -44,7 +44,7 @@ public final class SenderAgent {
 
     /** Starts the producer and serves until standard input ends. */
     public static void main(String[] arguments) throws Exception {
-        LongTimeoutProducer producer = new LongTimeoutProducer(arguments[0], arguments[1], null);
+        LongTimeoutProducer producer = new LongTimeoutProducer(arguments[0], arguments[1], Signing.hook());
         producer.setPollNameServerInterval(Integer.parseInt(arguments[2]));
         producer.start();
         SenderAgent agent = new SenderAgent(producer);

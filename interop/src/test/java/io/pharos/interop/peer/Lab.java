@@ -312,14 +312,18 @@ public final class Lab implements AutoCloseable {
 
     /** The jars that the launcher loads. */
     public static String ownClasspath() {
-        Path build = Path.of("../app/target/pharos").toAbsolutePath().normalize();
+        return classpathOf(Path.of("../app/target/pharos").toAbsolutePath().normalize());
+    }
+
+    /** The same for an unpacked archive. */
+    public static String classpathOf(Path build) {
         try {
             String list = "lib/pharos-app.jar:" + Files.readString(build.resolve("lib/classpath"));
             return Stream.of(list.strip().split(":", -1))
                     .map(jar -> build.resolve(jar).toString())
                     .collect(Collectors.joining(File.pathSeparator));
         } catch (IOException e) {
-            throw new UncheckedIOException("the module app is not packaged", e);
+            throw new UncheckedIOException("no packaged build in " + build, e);
         }
     }
 

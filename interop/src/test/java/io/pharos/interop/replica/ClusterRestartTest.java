@@ -217,7 +217,7 @@ class ClusterRestartTest {
                         .split(" ", -1));
     }
 
-    private static String finish(ChildJvm child) throws IOException {
+    static String finish(ChildJvm child) throws IOException {
         Inspector.eventually("the command").until(() -> !child.isAlive());
         String output = Files.readString(child.directory().resolve("output.log"))
                 + Files.readString(child.directory().resolve("errors.log"));

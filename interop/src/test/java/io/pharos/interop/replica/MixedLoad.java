@@ -27,6 +27,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Plain and ordered messages from the Pharos client, and optionally from Apache's. No send may fail. */
 final class MixedLoad implements AutoCloseable {
@@ -41,14 +44,19 @@ final class MixedLoad implements AutoCloseable {
     private final Map<String, Integer> orderedKeys = new HashMap<>();
     private final Map<String, Long> lastUnordered = new HashMap<>();
     private Runnable collect = () -> {};
+    private Supplier<List<Receiver.Consumed>> consumedInOrder = List::of;
     private Consumer<String> apacheNameServers = addresses -> {};
 
     MixedLoad(Inspector inspector, String nameServers) {
+        this(inspector, PharosClient.connect(nameServers));
+    }
+
+    MixedLoad(Inspector inspector, PharosClient client) {
         this.inspector = inspector;
         inspector.createTopic("ours");
         inspector.createTopic("ours-ordered");
         orderedKeys.put("ours-ordered", 1);
-        client = PharosClient.connect(nameServers);
+        this.client = client;
         Producer producer = client.producer()
                 .group("ours")
                 .sendTimeout(Duration.ofSeconds(30))
@@ -72,7 +80,7 @@ final class MixedLoad implements AutoCloseable {
      * Adds Apache's remoting and gRPC clients, with their default route refresh of 30 s. All given name servers must be
      * running, because Apache's consumer fails to start if the one that it picks is down.
      */
-    void addApacheClients(Lab lab, String nameServers, String grpcEndpoints) {
+    void addApacheClients(Lab lab, String nameServers, String grpcEndpoints, String... grpcOptions) {
         List.of("apache", "apache-ordered", "grpc").forEach(inspector::createTopic);
         inspector.createTopic("grpc-ordered", Map.of("message.type", "FIFO"));
         orderedKeys.putAll(Map.of("apache-ordered", APACHE_KEYS, "grpc-ordered", 1));
@@ -83,7 +91,11 @@ final class MixedLoad implements AutoCloseable {
         GrpcClient grpc = Inspector.eventually("a gRPC send")
                 .until(
                         () -> {
-                            GrpcClient started = new PopPeers(lab).java(grpcEndpoints, PopPeers.LONG_TIMEOUT);
+                            GrpcClient started = new PopPeers(lab)
+                                    .java(
+                                            grpcEndpoints,
+                                            Stream.concat(Stream.of(PopPeers.LONG_TIMEOUT), Stream.of(grpcOptions))
+                                                    .toArray(String[]::new));
                             started.send("grpc", "0", "tag");
                             return started;
                         },
@@ -102,6 +114,7 @@ final class MixedLoad implements AutoCloseable {
             sender.setNameServers(addresses);
             receiver.setNameServers("reader", addresses);
         };
+        consumedInOrder = () -> receiver.consumed("reader");
         collect = () -> {
             sender.sent().stream()
                     .filter(sent -> !sent.ok() && !sent.body().equals("0"))
@@ -189,6 +202,15 @@ final class MixedLoad implements AutoCloseable {
             deliveries.check();
         });
         orderedKeys.forEach((topic, keys) -> {
+            assertThat(consumedInOrder.get().stream()
+                            .filter(message -> message.topic().equals(topic))
+                            .map(message -> Long.parseLong(message.body().strip()))
+                            .filter(number -> number > lastUnordered.getOrDefault(topic, -1L))
+                            .distinct()
+                            .collect(Collectors.groupingBy(number -> number % keys))
+                            .values())
+                    .as("first deliveries of " + topic)
+                    .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
             Map<Long, Map<String, LongSummaryStatistics>> queues = new HashMap<>();
             Map<Long, Set<Long>> numbers = new HashMap<>();
             for (String broker : brokers) {
