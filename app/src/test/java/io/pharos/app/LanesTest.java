@@ -369,14 +369,18 @@ class LanesTest {
         return sent;
     }
 
-    @Test
-    void laneHasTheModeAndTheKeyLimitOfItsBaseGroupAlsoAfterItsPromotion() {
-        create("modes", "lane.percent=5");
-        cluster.ok("group update modes --attribute key.max.inflight=4");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laneHasTheModeAndTheKeyLimitOfItsBaseGroupAlsoAfterItsPromotion(boolean deletesBase) {
+        create("modes-" + deletesBase, "lane.percent=5");
+        cluster.ok("group update " + base + " --attribute key.max.inflight=4");
         BrokerClient broker = brokers.get(0);
         broker.call(new SetRequestMode(base, base, true, 3));
         QueryAssignment query = new QueryAssignment(base, lane, "client", "AVG", true);
         assertThat(UTF_8.decode(broker.call(query).body()).toString()).contains("POP");
+        if (deletesBase) {
+            cluster.ok("group delete -y " + base);
+        }
 
         cluster.ok("group promote " + lane);
 
@@ -422,9 +426,37 @@ class LanesTest {
         openAndStop();
 
         cluster.ok("group delete -y " + base);
+        send("waiting", "env=gray");
+        assertThat(cluster.ok("group describe " + lane)).contains("lag 1");
         cluster.ok("group delete -y " + lane);
 
         assertThat(brokers.get(0).groups()).doesNotContainKeys(base, lane);
+    }
+
+    @Test
+    void laneKeepsTheOrderAndThePauseOfADeletedBaseGroup() {
+        create("outlived", "lane.percent=5 --attribute key.max.inflight=4");
+        cluster.ok("group update outlived --ordered");
+        cluster.ok("group pause outlived");
+
+        cluster.ok("group delete -y outlived");
+        cluster.ok("group promote " + lane);
+
+        assertThat(brokers).map(broker -> broker.groups().get(lane)).allSatisfy(group -> {
+            assertThat(group.consumeMessageOrderly()).isTrue();
+            assertThat(group.attributes()).isEqualTo(Map.of("consume.paused", "true"));
+        });
+    }
+
+    @Test
+    void laneForgetsATopicOnlyAfterItsHandBack() {
+        create("forgotten", "lane.percent=100");
+        openAndStop();
+        String forget = "group forget forgotten-canary -t forgotten -y";
+
+        assertThat(cluster.fails(forget)).contains("pharos group close " + lane);
+        cluster.ok("group close " + lane);
+        cluster.ok(forget);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Topic;
 import io.pharos.app.generated.step.ClientSteps.UseClient;
+import io.pharos.app.generated.step.Crossing;
 import io.pharos.app.generated.step.GroupSteps.CopyOffsets;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.Resend;
@@ -37,7 +38,9 @@ import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
 import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The {@link Regressions} about what a group is owed: its retries, its lag, and the repairs of operators. */
@@ -72,6 +75,17 @@ final class OwedPrograms {
                         new RetentionSteps.PassLongTime(65, false),
                         SEND,
                         POP));
+        all.put(
+                "a lane keeps the order of a base group that is deleted before the promotion",
+                single(new Crossing(
+                        Crossing.Kind.ORDERED,
+                        Crossing.Way.PULL,
+                        Set.of(Crossing.Waiting.TIMED),
+                        List.of(
+                                Crossing.Operation.ADD_LANE,
+                                Crossing.Operation.DELETE_BASE,
+                                Crossing.Operation.PROMOTE_LANE),
+                        "a")));
         return all;
     }
 

@@ -27,6 +27,9 @@ import io.pharos.app.generated.step.Crossing.Operation;
 import io.pharos.app.generated.step.Crossing.Waiting;
 import io.pharos.app.generated.step.Crossing.Way;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.lane.LaneInheritance;
+import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.route.Names;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -215,6 +218,7 @@ final class CrossingRun {
 
     private void attempt(Operation operation) {
         List<?> before = world.cluster.running().stream().map(this::configs).toList();
+        List<?> delivery = deliveryOfLane();
         List<String> refusals;
         try {
             refusals = perform(operation).stream()
@@ -231,11 +235,22 @@ final class CrossingRun {
                     world.cluster.running().stream().map(this::configs).toList(),
                     before);
         }
+        if (operation == Operation.DELETE_BASE || operation == Operation.PROMOTE_LANE) {
+            Rule.OWED.expect("the lane's order, mode and pause", deliveryOfLane(), delivery);
+        }
         if (configs(step.broker()).isEmpty()) {
             // The operator has given up the messages, and a later group is a new one.
             owed.clear();
             mayRepeat = true;
         }
+    }
+
+    private List<?> deliveryOfLane() {
+        Map<String, GroupConfig> groups = configs(step.broker());
+        GroupConfig lane = LaneInheritance.settingsOf(LANE, groups::get);
+        return lane == null
+                ? List.of()
+                : List.of(lane.consumeMessageOrderly(), PopMode.of(lane), GroupPause.appliesTo(LANE, groups::get));
     }
 
     private List<Outcome> perform(Operation operation) {

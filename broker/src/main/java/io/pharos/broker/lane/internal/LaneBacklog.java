@@ -144,7 +144,10 @@ public final class LaneBacklog implements LagFacts.Shares {
         Ownership owners = queues.ownersFor(group, whole.topic());
         boolean isBase = owners.base().equals(group);
         if (isBase ? !owners.isDivided() : owners.unsettled(group) == null) {
-            return isBase ? whole : with(whole, whole.offset(), 0, 0);
+            // A closed lane without a base group waits at its offset for its promotion.
+            return isBase || (whole.offset() >= 0 && !queues.exists(owners.base()))
+                    ? whole
+                    : with(whole, whole.offset(), 0, 0);
         }
         try {
             return count(owners, new GroupQueue(group, whole.topic(), whole.queueId()), whole);

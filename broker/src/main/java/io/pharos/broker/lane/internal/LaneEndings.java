@@ -6,6 +6,7 @@ import io.pharos.broker.pop.internal.RequestModes;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +28,8 @@ import java.util.stream.Stream;
  * the lane is deleted           the base group gets its retries and dead letters
  * it becomes an ordinary group  the same, and it gets all that the base group and the other lanes are owed
  * it gets another base group    refused while it has retries or dead letters
- * the base group is deleted     refused while the lane runs, or any of the groups is owed a message
+ * the base group is deleted     refused while the lane runs, or any of the groups is owed a message;
+ *                               otherwise the lane keeps the settings that it has inherited
  * </pre>
  */
 public final class LaneEndings {
@@ -190,8 +192,28 @@ public final class LaneEndings {
                     copies.copyFailed(lane, base);
                 }
             }
+            for (String name : names) {
+                for (String lane : lanesLeftBy(name, names)) {
+                    keepInherited(lane, name);
+                }
+            }
             return deletion.get();
         });
+    }
+
+    /** A later promotion cannot read the deleted group's settings. */
+    private void keepInherited(String lane, String base) throws IOException {
+        GroupConfig own = directory.groups().find(lane);
+        if (own == null) {
+            return;
+        }
+        GroupConfig kept = LaneInheritance.keptBy(own, directory.groups()::find);
+        Map<String, String> changes = new TreeMap<>(kept.attributes());
+        own.attributes().keySet().stream()
+                .filter(name -> !kept.attributes().containsKey(name))
+                .forEach(name -> changes.put("-" + name, ""));
+        directory.groups().put(kept.withAttributes(changes));
+        LaneLog.join(modes.copy(base, lane));
     }
 
     private List<String> lanesLeftBy(String base, List<String> deleted) {

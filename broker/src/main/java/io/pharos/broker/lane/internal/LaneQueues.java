@@ -61,6 +61,10 @@ public final class LaneQueues extends WaitingQueues {
         return table.of(baseOf(group), topic);
     }
 
+    boolean exists(String group) {
+        return groups.contains(group);
+    }
+
     /** Whether a group is a lane that is open in no topic. */
     public boolean isClosedLane(String group) {
         return !baseOf(group).equals(group) && table.unsettled(group).stream().noneMatch(topic -> topic.isOpen(group));

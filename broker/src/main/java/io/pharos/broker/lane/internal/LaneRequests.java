@@ -13,6 +13,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.DeleteGroups;
+import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
@@ -42,7 +43,22 @@ public record LaneRequests(AccessGuard guard, LaneQueues queues, LaneController 
                         (request, exchange, handler) -> delete(((DeleteGroups) request).groups(), handler))
                 .intercept(
                         InvokeBrokerToResetOffset.SPEC.code(),
-                        (request, exchange, handler) -> reset((InvokeBrokerToResetOffset) request, handler));
+                        (request, exchange, handler) -> reset((InvokeBrokerToResetOffset) request, handler))
+                .intercept(
+                        ForgetTopic.SPEC.code(),
+                        (request, exchange, handler) -> forget((ForgetTopic) request, handler));
+    }
+
+    /** Without its offsets, a lane would also hand back all that it has finished. */
+    private CompletionStage<Reply> forget(ForgetTopic request, Supplier<CompletionStage<Reply>> handler) {
+        String group = request.group();
+        if (queues.ownersFor(group, request.topic()).unsettled(group) != null) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "lane " + group + " has not handed its messages of topic " + request.topic()
+                            + " back; run 'pharos group close " + group + "' first");
+        }
+        return handler.get();
     }
 
     /** A lane takes messages from its base group, so a change of it needs the right to change that group. */

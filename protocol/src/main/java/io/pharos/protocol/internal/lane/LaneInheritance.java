@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.lane;
 
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.internal.priority.Priorities;
 import java.util.List;
@@ -27,7 +28,15 @@ public final class LaneInheritance {
         return own == null ? null : apply(own, groups);
     }
 
-    /** The same, given the group's own settings. */
+    /** The settings to store for a lane that loses its base group, so that its delivery stays the same. */
+    public static GroupConfig keptBy(GroupConfig lane, Function<String, @Nullable GroupConfig> groups) {
+        GroupConfig inherited = apply(lane, groups);
+        return GroupPause.appliesTo(lane.name(), groups)
+                ? inherited.withAttributes(GroupPause.with(inherited.attributes(), true))
+                : inherited;
+    }
+
+    /** As {@link #settingsOf}, given the group's own settings. */
     public static GroupConfig apply(GroupConfig own, Function<String, @Nullable GroupConfig> groups) {
         String baseName = own.attributes().get(LaneSettings.OF);
         GroupConfig base = baseName == null ? null : groups.apply(baseName);
