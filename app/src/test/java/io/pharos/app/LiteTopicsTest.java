@@ -81,6 +81,32 @@ class LiteTopicsTest {
         assertThat(drainStatus()).doesNotContain("chats");
     }
 
+    @Test
+    void backlogStaysVisibleWhenTheBindingOrTheTypeChanges() {
+        cluster.ok("topic create chats -q 1 --attribute message.type=LITE");
+        cluster.ok("group create gateways --attribute lite.bind.topic=chats");
+        cluster.ok("produce chats first --lite alice");
+        cluster.ok("consume chats -g gateways --lite alice --count 1");
+        cluster.ok("consume chats -g audit --count 1");
+        cluster.ok("group update audit --attribute lite.bind.topic=chats");
+        cluster.ok("produce chats second --lite alice");
+        cluster.ok("consume chats -g audit --lite alice --count 2");
+        assertThat(cluster.ok("group list --min-lag 1")).contains("gateways").doesNotContain("audit");
+
+        cluster.ok("topic update chats --attribute message.type=NORMAL");
+        assertThat(drainStatus()).contains("1 unconsumed in lite topics");
+        cluster.ok("topic update chats --attribute message.type=LITE");
+
+        String forget = "group forget gateways -t chats";
+        assertThat(cluster.fails(forget + " -y")).contains("is bound");
+        cluster.ok("group update gateways --attribute lite.bind.topic=calls");
+        assertThat(drainStatus()).contains("1 unconsumed in lite topics", forget);
+        assertThat(cluster.run("doctor").out()).contains("1 unconsumed", forget);
+
+        assertThat(cluster.ok(forget + " -y")).contains("gives up 1 ");
+        assertThat(drainStatus() + cluster.run("doctor").out()).doesNotContain("gateways");
+    }
+
     private String drainStatus() {
         return Stream.of("broker-a", "broker-b")
                 .map(broker -> cluster.run("drain status " + broker).out())

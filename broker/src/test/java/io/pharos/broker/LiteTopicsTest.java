@@ -186,7 +186,12 @@ class LiteTopicsTest {
 
             assertThat(lite.list(broker))
                     .isEqualTo(new ListLiteTopics.Listing(
-                            0, 0, 0, List.of(new ListLiteTopics.Group(LiteRig.GROUP, 0, 0, 0, 0)), List.of()));
+                            0,
+                            0,
+                            0,
+                            List.of(new ListLiteTopics.Group(LiteRig.GROUP, 0, 0, 0, 0)),
+                            List.of(),
+                            List.of()));
         }
     }
 

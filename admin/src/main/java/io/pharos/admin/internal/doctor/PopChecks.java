@@ -6,8 +6,10 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.group.GroupFinding;
 import io.pharos.admin.internal.group.PopMembers;
 import io.pharos.admin.internal.group.TopicKeys;
+import io.pharos.admin.internal.topic.LiteTotals;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.lane.LaneInheritance;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ final class PopChecks {
                     .forEach(read -> findings.add(
                             new Finding(Finding.Check.UNORDERED_GROUP, read.group(), read.problem(), read.remedy())));
 
+            findings.addAll(leftParents(broker));
             Set<String> active = Set.copyOf(answer.activeGroups());
             groups.values().stream()
                     .filter(group -> online.contains(group.name()) || active.contains(group.name()))
@@ -47,5 +50,18 @@ final class PopChecks {
                             stalls.forEach(stall -> findings.add(GroupChecks.reported(broker, group, stall))));
         });
         return findings;
+    }
+
+    private static List<Finding> leftParents(BrokerClient broker) {
+        return broker.topics().values().stream()
+                .filter(LiteTopics::isParent)
+                .flatMap(topic -> LiteTotals.leftGroups(broker, topic.name()).stream()
+                        .map(left -> new Finding(
+                                Finding.Check.LEFT_TOPIC,
+                                left.group(),
+                                broker + ": the group is no longer bound to topic " + topic.name() + ", where it has "
+                                        + left.lag() + " unconsumed messages",
+                                LiteTotals.remedyForLeft(left.group(), topic.name()))))
+                .toList();
     }
 }

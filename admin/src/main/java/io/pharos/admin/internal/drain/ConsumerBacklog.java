@@ -81,7 +81,7 @@ final class ConsumerBacklog {
             }
             TopicConfig config = snapshot.topics().get(topic);
             boolean hasLiteGroups = config != null
-                    && LiteTopics.isParent(config)
+                    && (LiteTopics.isParent(config) || groups.liteParents().containsValue(topic))
                     && snapshot.runtime().supportsDrain()
                     && !options.ignoredTopics().contains(topic)
                     && lite.find(topic, stored, consumers, blockers, warnings);

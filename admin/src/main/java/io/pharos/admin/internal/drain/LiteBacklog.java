@@ -3,6 +3,7 @@ package io.pharos.admin.internal.drain;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.topic.LiteTotals;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.ArrayList;
@@ -20,13 +21,16 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
     boolean find(String topic, long stored, Set<String> consumers, List<Blocker> blockers, List<String> warnings) {
         ListLiteTopics.Listing totals;
         try {
-            totals = broker.read(new ListLiteTopics(topic, "", 0), ListLiteTopics.Listing::decode);
+            totals = LiteTotals.read(broker, topic).orElse(null);
         } catch (AdminException failure) {
             blockers.add(Blocker.unchecked("lite topics of " + topic, failure.getMessage()));
             return true;
         }
-        for (ListLiteTopics.Group group : totals.groups()) {
-            consumers.remove(group.group());
+        if (totals == null) {
+            return false;
+        }
+        totals.groups().forEach(group -> consumers.remove(group.group()));
+        for (ListLiteTopics.Group group : totals.allGroups()) {
             String subject = "group " + group.group() + " on " + topic;
             if (group.lag() > 0 && options.ignoredGroups().contains(group.group())) {
                 warnings.add("ignored: " + subject + " has unconsumed messages");
@@ -35,7 +39,10 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
                         Blocker.Kind.LAG,
                         subject,
                         group.lag(),
-                        group.lag() + " unconsumed in lite topics; " + remedy(group.group(), topic)
+                        group.lag() + " unconsumed in lite topics; "
+                                + (totals.left().contains(group)
+                                        ? LiteTotals.remedyForLeft(group.group(), topic)
+                                        : remedy(group.group(), topic))
                                 + ", or use --ignore-group " + group.group()));
             }
         }

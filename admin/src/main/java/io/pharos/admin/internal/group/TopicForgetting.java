@@ -11,12 +11,15 @@ import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.topic.LiteTotals;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Removes a group's offsets in a topic that it no longer consumes. */
 public final class TopicForgetting implements Repair {
@@ -33,7 +36,9 @@ public final class TopicForgetting implements Repair {
         new GroupAdmin(client).describe(scope, target.group());
         effects = new TopicAdmin(client)
                 .requireOnAllBrokers(scope, target.topic())
-                .then((broker, topic) -> plan(broker));
+                .then((broker, topic) -> Stream.concat(
+                                plan(broker).stream(), LiteTopics.isParent(topic) ? planLite(broker) : Stream.empty())
+                        .toList());
     }
 
     private List<Effect> plan(BrokerClient broker) {
@@ -53,6 +58,13 @@ public final class TopicForgetting implements Repair {
                         queue.unconsumed(),
                         null))
                 .toList();
+    }
+
+    /** Lite topics have no offsets in queues, so they are shown together as the first queue. */
+    private Stream<Effect> planLite(BrokerClient broker) {
+        return LiteTotals.leftGroups(broker, target.topic()).stream()
+                .filter(left -> left.group().equals(target.group()))
+                .map(left -> new Effect(broker.name(), target.topic(), 0, 0, left.lag(), left.lag(), null));
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.pharos.broker.lite.internal;
 
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,13 +20,14 @@ final class LiteCensus {
     private final ListLiteTopics request;
     private final Largest<ListLiteTopics.Name> listed;
     private final Map<String, long[]> lags = new TreeMap<>();
+    private final Set<String> unbound = new HashSet<>();
     private long unread;
 
     private LiteCensus(LiteContext context, ListLiteTopics request) {
         this.request = request;
         parent = context.state().view(request.topic());
 
-        wildcards = LiteExpiry.wildcardsOf(context, request.topic());
+        wildcards = new HashSet<>(LiteExpiry.wildcardsOf(context, request.topic()));
         context.rules().groupsOf(request.topic()).keySet().forEach(group -> lags.put(group, new long[1]));
         listed = new Largest<>(
                 request.limit(),
@@ -34,7 +38,8 @@ final class LiteCensus {
     /** Thread-safe. */
     static CompletableFuture<ListLiteTopics.Listing> take(LiteContext context, ListLiteTopics request) {
         LiteCensus census = new LiteCensus(context, request);
-        return NameScan.run(context, census.parent, census::add)
+        return CompletableFuture.runAsync(() -> census.addUnbound(context), context.loop())
+                .thenCompose(done -> NameScan.run(context, census.parent, census::add))
                 .thenApplyAsync(
                         done -> {
                             synchronized (context.state()) {
@@ -42,6 +47,24 @@ final class LiteCensus {
                             }
                         },
                         context.loop());
+    }
+
+    /** A group keeps its cursors when its binding changes, and is owed the messages after them until it forgets the parent. */
+    private void addUnbound(LiteContext context) {
+        List<String> readers;
+        synchronized (context.state()) {
+            readers = List.copyOf(parent.groups.keySet());
+        }
+        for (String group : readers) {
+            GroupConfig config = context.rules().findUnbound(group, parent.topic);
+            if (config != null) {
+                unbound.add(group);
+                lags.put(group, new long[1]);
+                if (config.attributes().containsKey(LiteGroup.WILDCARD)) {
+                    wildcards.add(group);
+                }
+            }
+        }
     }
 
     private void add(int id) {
@@ -74,8 +97,12 @@ final class LiteCensus {
             totals.add(new ListLiteTopics.Group(
                     name, lag[0], group.leased(), group.subscribers.clients().size(), group.subscribers.size()));
         });
+        List<ListLiteTopics.Group> left = totals.stream()
+                .filter(group -> unbound.contains(group.group()) && group.lag() > 0)
+                .toList();
+        totals.removeIf(group -> unbound.contains(group.group()));
         LiteIndex index = parent.index;
         long indexed = index == null ? 0 : index.end() - index.first();
-        return new ListLiteTopics.Listing(parent.names.size(), unread, indexed, totals, listed.toList());
+        return new ListLiteTopics.Listing(parent.names.size(), unread, indexed, totals, listed.toList(), left);
     }
 }

@@ -1,6 +1,7 @@
 package io.pharos.broker.lite.internal;
 
 import io.pharos.broker.pop.internal.Attempts;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
 import io.pharos.protocol.route.TopicConfig;
@@ -19,6 +20,11 @@ public interface LiteRules {
 
     /** The groups that are bound to a parent, by name. */
     Map<String, LiteGroup> groupsOf(String topic);
+
+    /** The settings of a group that neither is bound to a parent nor has offsets in its queues; otherwise null. */
+    default @Nullable GroupConfig findUnbound(String group, String topic) {
+        return null;
+    }
 
     boolean isLiteGroup(String group);
 

@@ -48,6 +48,11 @@ public interface LagFacts {
         return Set.of();
     }
 
+    /** Whether a group reads the lite topics of a parent, so that its earlier offsets in the queues no longer move. */
+    default boolean isBound(String group, String topic) {
+        return false;
+    }
+
     /** The number of dropped dead letters at or after an offset. For the group of resends, it includes the resent ones. */
     default long droppedFrom(String group, String topic, int queueId, long offset) {
         return 0;

@@ -7,6 +7,7 @@ import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * LIST_LITE_TOPICS (31191): the totals of a parent's lite topics, and those with the most unconsumed messages. An
@@ -42,7 +43,7 @@ public record ListLiteTopics(
             long subscribers,
             @Field("lastStoreTimestamp") long lastStoreMillis) {}
 
-    /** A group that is bound to the parent. Its lag counts the names that it has read or subscribed to. */
+    /** A group of the parent. Its lag counts the names that it has read or subscribed to. */
     public record Group(String group, long lag, long unacknowledged, long clients, long subscriptions) {}
 
     /**
@@ -50,8 +51,20 @@ public record ListLiteTopics(
      *
      * @param unread the messages of the names that no group has read or subscribed to
      * @param indexed the stored messages of the parent that were sent to a name, even if that has expired
+     * @param left the groups that are no longer bound to the parent, and have unconsumed messages there
      */
-    public record Listing(long total, long unread, long indexed, List<Group> groups, List<Name> names) {
+    public record Listing(
+            long total,
+            long unread,
+            long indexed,
+            List<Group> groups,
+            List<Name> names,
+            @Field(omitEmpty = true) List<Group> left) {
+        /** The bound groups, and those that have left. */
+        public List<Group> allGroups() {
+            return Stream.concat(groups.stream(), left.stream()).toList();
+        }
+
         public byte[] encode() {
             return JsonMapper.STRICT.encode(this);
         }

@@ -34,6 +34,12 @@ record BrokerLagFacts(
     }
 
     @Override
+    public boolean isBound(String group, String topic) {
+        LiteGroup lite = LiteGroup.of(groups.find(group));
+        return lite != null && lite.topic().equals(topic);
+    }
+
+    @Override
     public long droppedFrom(String group, String topic, int queueId, long offset) {
         return letters.notOwedFrom(group, topic, queueId, offset);
     }

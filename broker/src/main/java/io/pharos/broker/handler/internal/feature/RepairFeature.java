@@ -153,7 +153,8 @@ public record RepairFeature(
                     ResponseCode.INVALID_PARAMETER,
                     "a group cannot forget its retries; run 'pharos topic purge " + Quoted.bounded(topic) + "'");
         }
-        if (LiteGroup.of(groups.find(group)) != null) {
+        LiteGroup lite = LiteGroup.of(groups.find(group));
+        if (lite != null && lite.topic().equals(topic)) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "the lite group " + Quoted.bounded(group) + " is bound to its topic; delete the group instead");

@@ -245,7 +245,7 @@ public final class LiteFeature implements Feature, LiteRules {
                 "Unconsumed messages of the lite topics that a group reads.",
                 List.of("topic", "consumer_group"),
                 all -> admin.measured()
-                        .forEach((topic, totals) -> totals.groups()
+                        .forEach((topic, totals) -> totals.allGroups()
                                 .forEach(group -> all.call((double) group.lag(), topic, group.group()))));
     }
 
@@ -258,7 +258,7 @@ public final class LiteFeature implements Feature, LiteRules {
         }
         List<String> parents = admin.totals().join().entrySet().stream()
                 .filter(parent -> parent.getValue().unread() > 0
-                        || parent.getValue().groups().stream().anyMatch(group -> group.lag() > 0))
+                        || parent.getValue().allGroups().stream().anyMatch(group -> group.lag() > 0))
                 .map(Map.Entry::getKey)
                 .limit(MAX_REPORTED_PARENTS)
                 .toList();
@@ -308,6 +308,11 @@ public final class LiteFeature implements Feature, LiteRules {
             }
         });
         return bound;
+    }
+
+    @Override
+    public @Nullable GroupConfig findUnbound(String group, String topic) {
+        return isBound(group, topic) || pops.hasOffsets(group, topic) ? null : groups.find(group);
     }
 
     @Override

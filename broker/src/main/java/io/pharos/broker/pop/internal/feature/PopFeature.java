@@ -109,6 +109,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     private final UnorderedReads unordered;
     private final PopModes popModes;
     private final RetryRoutes retryRoutes;
+    private final Offsets offsets;
     private final RetryTopics retryTopics;
     private final ExtensionPoint<LiteReceipts> lite = new ExtensionPoint<>(LiteReceipts.class);
     private final ExtensionPoint<PopListener> listeners = new ExtensionPoint<>(PopListener.class);
@@ -138,6 +139,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
         store = storage.store();
         this.topics = topics;
         this.groups = groups;
+        this.offsets = offsets;
         retryTopics = new RetryTopics(offsets::topicsOf, topic -> topics.find(topic) != null, groups::contains);
         this.clients = clients;
         pullRules = pull.pulling().rules();
@@ -329,6 +331,11 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     @Override
     public void offsetCommitted(String group, String topic, int queueId, long offset) {
         service.offsetCommitted(new GroupQueue(group, topic, queueId), offset);
+    }
+
+    /** Whether a group has an offset in a queue of a topic. */
+    public boolean hasOffsets(String group, String topic) {
+        return !offsets.of(group, topic).isEmpty();
     }
 
     @Override
