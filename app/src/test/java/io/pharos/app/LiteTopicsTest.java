@@ -94,12 +94,14 @@ class LiteTopicsTest {
         assertThat(cluster.ok("group list --min-lag 1")).contains("gateways").doesNotContain("audit");
 
         cluster.ok("topic update chats --attribute message.type=NORMAL");
+        assertThat(cluster.ok("lite list chats")).containsPattern("gateways +1 ");
         assertThat(drainStatus()).contains("1 unconsumed in lite topics");
         cluster.ok("topic update chats --attribute message.type=LITE");
 
         String forget = "group forget gateways -t chats";
         assertThat(cluster.fails(forget + " -y")).contains("is bound");
         cluster.ok("group update gateways --attribute lite.bind.topic=calls");
+        assertThat(cluster.ok("lite list chats")).containsPattern("gateways +1 ");
         assertThat(drainStatus()).contains("1 unconsumed in lite topics", forget);
         assertThat(cluster.run("doctor").out()).contains("1 unconsumed", forget);
 

@@ -32,7 +32,7 @@ public final class LiteTopicAdmin {
     public record Name(
             String name, String broker, long messages, long unconsumed, long subscribers, Instant lastStoreTime) {}
 
-    /** A bound group. Each broker has all subscriptions, so clients and subscriptions are not added up. */
+    /** A group that is bound, or has left unconsumed messages. Each broker has all subscriptions, so clients and subscriptions are not added up. */
     public record Group(String group, long lag, long unacknowledged, long clients, long subscriptions) {}
 
     /** {@code unread} counts the messages of the names that no group has read or subscribed to. */
@@ -58,7 +58,10 @@ public final class LiteTopicAdmin {
     private Survey<TopicConfig> locate(Scope scope, String topic) {
         ResourceNames.checkTopic(topic);
         Survey<TopicConfig> brokers = Survey.locate(client, scope, "topic", topic, broker -> broker.topicsFor(topic));
-        if (!brokers.value().isEmpty() && brokers.value().values().stream().noneMatch(LiteTopics::isParent)) {
+        if (!brokers.value().isEmpty()
+                && brokers.value().values().stream().noneMatch(LiteTopics::isParent)
+                && brokers.value().keySet().stream()
+                        .allMatch(broker -> LiteTotals.read(broker, topic).isEmpty())) {
             throw AdminException.rejected(LiteTopics.notAParent(topic));
         }
         return brokers;
@@ -68,7 +71,7 @@ public final class LiteTopicAdmin {
         Map<String, Group> groups = new TreeMap<>();
         List<Name> names = new ArrayList<>();
         listings.forEach((broker, listing) -> {
-            listing.groups()
+            listing.allGroups()
                     .forEach(group -> groups.merge(
                             group.group(),
                             new Group(
