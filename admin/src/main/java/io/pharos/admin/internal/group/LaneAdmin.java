@@ -24,7 +24,6 @@ import io.pharos.protocol.internal.group.GetLanes.State;
 import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.options.GroupDraft;
-import io.pharos.protocol.internal.pause.GroupPause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -120,12 +119,9 @@ public record LaneAdmin(AdminClient client) {
                 .findFirst()
                 .orElseThrow(() -> notALane(lane));
         GroupConfig inherited =
-                LaneInheritance.apply(own.getValue(), own.getKey().groups()::get);
+                LaneInheritance.keptBy(own.getValue(), own.getKey().groups()::get);
         Map<String, String> kept = new TreeMap<>(inherited.attributes());
         kept.keySet().removeIf(name -> name.startsWith("lane."));
-        if (GroupPause.appliesTo(lane, own.getKey().groups()::get)) {
-            kept.put(GroupPause.ATTRIBUTE, "true");
-        }
         Set<String> removed = found.value().values().stream()
                 .flatMap(group -> group.attributes().keySet().stream())
                 .filter(name -> !kept.containsKey(name))
