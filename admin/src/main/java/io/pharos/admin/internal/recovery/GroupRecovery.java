@@ -6,10 +6,12 @@ import io.pharos.admin.internal.cluster.ForcedElection;
 import io.pharos.admin.internal.cluster.LogCopies;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.mirror.Mirror;
 import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.recovery.RecoveryStep.Kind;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.controller.GetSyncStateData.Replica;
+import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,16 +39,14 @@ record GroupRecovery(
                 .filter(replica -> copies.runs(replica.id()))
                 .toList();
         if (running.isEmpty()) {
-            return roster.isRetired(group.name())
-                    ? Optional.empty()
-                    : waiting("No replica runs. Start those that have survived, or restore a backup.");
+            return roster.isRetired(group.name()) ? Optional.empty() : withoutReplicas();
         }
         Optional<GetMirrorStatus.Status> region = MirrorSearch.around(at(running.get(0)))
                 .map(mirror -> mirror.statuses().get(running.get(0).address()));
         if (region.filter(status -> status.role() == GetMirrorStatus.Role.STANDBY)
                 .isPresent()) {
             return chosen == null
-                    ? Optional.empty()
+                    ? mirror().flatMap(this::lossOfActiveRegion)
                     : Optional.of(choice(
                             copies, List.of("Its replicas here are standbys; use 'pharos mirror promote' instead.")));
         }
@@ -64,6 +64,39 @@ record GroupRecovery(
                 best.isPresent() && doubts.isEmpty() && copies.isComplete(best.get())
                         ? election(copies.choose(best.get()))
                         : proposal(copies, best, doubts));
+    }
+
+    /** A restore loses more than a promotion, and standbys that are down need neither. */
+    private Optional<RecoveryStep> withoutReplicas() {
+        Optional<Mirror> mirror = mirror().filter(found -> found.active() != null);
+        return mirror.isPresent()
+                ? lossOfActiveRegion(mirror.get())
+                : waiting("No replica runs. Start those that have survived, or restore a backup.");
+    }
+
+    private Optional<Mirror> mirror() {
+        return MirrorSearch.everywhere(roster.client(), group.name()).value().stream()
+                .filter(mirror -> mirror.name().equals(group.name()))
+                .findFirst();
+    }
+
+    /** Empty if a replica of the active region runs. */
+    private Optional<RecoveryStep> lossOfActiveRegion(Mirror mirror) {
+        ActiveRegion active = mirror.active();
+        if (active == null || roster.isRetired(group.name())) {
+            return Optional.empty();
+        } else if (mirror.isSuperseded()) {
+            return waiting("No replica runs in the region that was promoted last. Start them, or see 'pharos doctor'.");
+        } else if (!mirror.in(active.name()).isEmpty()) {
+            return Optional.empty();
+        }
+        return waiting("No replica runs in its active region " + active.name() + ". Start those that have survived, or "
+                + mirror.statuses().values().stream()
+                        .filter(standby -> standby.report().hasRecords())
+                        .map(standby -> "promote its standbys: 'pharos mirror promote "
+                                + standby.report().region() + " --broker " + group.name() + "'.")
+                        .findFirst()
+                        .orElse("restore a backup."));
     }
 
     /** Replicas that started before the survivor may have formed a new group, whose log is unrelated to the survivor's. */
