@@ -33,7 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CatalogBoundsTest {
     private static final String SERVERS =
             "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"s\"}";
-    private static final int MAX_ENTRIES = 100_000;
+
+    /** With the reserve. */
+    private static final int MAX_ENTRIES = 106_250;
 
     @TempDir
     private Path directory;
@@ -111,7 +113,13 @@ class CatalogBoundsTest {
             awaitExchange(rig.east.broker(1), rig.east.broker(2));
             rig.ok("user create shop");
             awaitCopied(rig, 2);
+            rig.west.stop(1);
+            assertThat(rig.eventually("recover --dry-run")).contains("Nothing needs to be recovered");
+            rig.start(rig.west, 1);
             rig.east.stop(2);
+            await().untilAsserted(() -> assertThat(rig.ok("recover --dry-run"))
+                    .contains("'pharos mirror promote west --broker broker-b'")
+                    .doesNotContain("restore"));
 
             assertThat(rig.eventually("group create billing")).contains("broker-b ok is down");
             rig.ok("user delete shop -y");
@@ -147,7 +155,7 @@ class CatalogBoundsTest {
 
             try (ServerProcess a = startProcess(cluster, "a")) {
                 assertThat(cluster.ok("topic create last")).contains("b ok is down");
-                assertThat(cluster.fails("topic create further")).contains("the catalog is full with 100000 entries");
+                assertThat(cluster.fails("topic create further")).contains("the catalog is full with 106250 entries");
                 try (ServerProcess b = startProcess(cluster, "b")) {
                     BrokerClient returned = Roster.read(first.client()).broker("b");
                     await().until(() -> returned.topics().containsKey("last"));

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.broker.access.internal.UserFields;
+import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.memory.internal.OwnerCounts;
+import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteGroup;
@@ -52,6 +55,8 @@ final class TaggedRequests {
     private final Recorder recorder;
     private final Members members;
     private final MemoryAccount memory;
+    private final OwnerCounts byCreator = new OwnerCounts();
+    private final TableLimit limit;
 
     /** The request to serve, and the fields that it sets in each of its subjects. */
     private record Edit(Request request, List<Key> keys, Set<String> fields) {}
@@ -65,6 +70,15 @@ final class TaggedRequests {
                 .memory()
                 .open("catalog", MemoryBudget.Kind.STORED, 1)
                 .countBy(recorder.catalog()::retainedBytes);
+        limit = memory.report(new TableLimit(
+                new TableLimit.Description(
+                        "catalog",
+                        "catalog entries",
+                        "reuse the names of topics, groups and users, because a deleted name keeps its entry"),
+                () -> Catalog.MAX_ENTRIES,
+                recorder.catalog()::size,
+                "creator",
+                byCreator));
     }
 
     /** A client that may only create topics and groups by using them cannot speak for the cluster. */
@@ -87,14 +101,20 @@ final class TaggedRequests {
         }
         synchronized (recorder) {
             Edit edit = editOf(request, tag);
-            return isRecordable(edit, tag)
-                    ? CompletableFuture.completedFuture(serve(edit, tag, exchange))
-                    : handler.get();
+            String creator = CreationRequests.ownerOf(
+                    exchange.credential(), exchange.connection().host());
+            if (!isRecordable(edit, tag, creator)) {
+                return handler.get();
+            }
+            int before = recorder.catalog().size();
+            Reply reply = serve(edit, tag, exchange);
+            byCreator.add(creator, recorder.catalog().size() - before);
+            return CompletableFuture.completedFuture(reply);
         }
     }
 
     /** A full catalog stops no revocation, and no change that reaches every group directly. */
-    private boolean isRecordable(Edit edit, ChangeTag tag) {
+    private boolean isRecordable(Edit edit, ChangeTag tag, String creator) {
         if (edit.keys.isEmpty()) {
             return false;
         }
@@ -106,7 +126,12 @@ final class TaggedRequests {
             return false;
         }
         Catalog catalog = recorder.catalog();
-        boolean fits = (catalog.size() < Catalog.MAX_ENTRIES && memory.hasRoomFor(ENTRY_BYTES))
+        // Entries stay for good, and a restart resets the counts. So only the changes that need an entry may use the
+        // reserve.
+        boolean hasRoom = tag.required()
+                ? limit.hasRoomFor(creator, 1) && memory.hasRoomFor(ENTRY_BYTES, limit.usedBy(creator) * ENTRY_BYTES)
+                : catalog.size() < Catalog.MAX_ENTRIES && memory.hasRoomFor(ENTRY_BYTES);
+        boolean fits = hasRoom
                 || (isUser && tables.read(first) != null)
                 || edit.keys.stream().allMatch(key -> catalog.get(key).latest() > 0);
         if (!fits && tag.required()) {
@@ -114,7 +139,8 @@ final class TaggedRequests {
                     ResponseCode.SYSTEM_ERROR,
                     first + " was not changed: a broker group is down, and the catalog is full with " + catalog.size()
                             + " entries (at most " + Catalog.MAX_ENTRIES
-                            + ", within the memory budget); start or remove that group, and run the command again");
+                            + ", within the memory budget), and " + limit.holding(creator)
+                            + "; start or remove that group, and run the command again");
         }
         return fits;
     }
