@@ -1,5 +1,6 @@
 package io.pharos.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -26,12 +27,14 @@ import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -53,6 +56,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cluster-wide changes on two secured broker groups, of which b misses some. A user's secret is NAME-secret. */
 @Tag(Tags.INTEGRATION)
@@ -78,10 +83,7 @@ class CatalogTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new TestCluster(directory, 1);
-        credentials = " --credentials "
-                + file(
-                        "admin.json",
-                        "{\"credentials\": [{\"accessKey\": \"admin\", \"secretKey\": \"admin-secret\"}]}");
+        credentials = signedBy("admin");
         a = startGroup("a");
         b = startGroup("b");
         awaitExchange();
@@ -108,6 +110,14 @@ class CatalogTest {
     private Path file(String name, String text) throws IOException {
         return Files.setPosixFilePermissions(
                 Files.writeString(directory.resolve(name), text), PosixFilePermissions.fromString("rw-------"));
+    }
+
+    private String signedBy(String user) throws IOException {
+        return " --credentials "
+                + file(
+                        user + ".json",
+                        "{\"credentials\": [{\"accessKey\": \"" + user + "\", \"secretKey\": \"" + user
+                                + "-secret\"}]}");
     }
 
     private AdminClient client(String user, String secret) {
@@ -299,9 +309,10 @@ class CatalogTest {
     void groupThatReachesNoPeerRefusesOnlyWhatHasChanged() throws Exception {
         startGroup("c");
         addUser("former");
-        stopGroup("c");
         stopGroup("b");
-        ok("user delete former -y");
+        addUser("brief");
+        stopGroup("c");
+        ok("user delete former -y", "user delete brief -y");
         stopGroup("a");
         startGroup("b");
 
@@ -315,22 +326,104 @@ class CatalogTest {
         assertThat(sends(b, "former", "former-secret"))
                 .as("c has missed it too")
                 .isFalse();
+        await().until(() -> output("user list --broker b").contains("brief"));
+        assertThat(sends(b, "brief", "brief-secret")).as("fetched from c").isFalse();
 
         startGroup("a");
         awaitEqual();
     }
 
+    private void assertWithheld(BrokerClient broker, String user) {
+        var unused = ClusterCatalog.sync(broker);
+        assertThatThrownBy(() -> new BrokerClient(client(user, user + "-secret"), broker.ref())
+                        .call(new GetTopicConfig("orders", null)))
+                .hasMessageContaining("user " + user + " has changed");
+    }
+
+    @Test
+    void groupThatWasCutOffRefusesADeletedUserAlsoAtTheNameServer() throws Exception {
+        cluster.restartNameServer(0, List.of("authenticationEnabled=true", SECURED.get(SECURED.size() - 1)));
+        await().untilAsserted(() -> ok("user update shop --super"));
+        Runnable change = () -> client("shop", "shop-secret").call(cluster.addresses(), new PutKvConfig("n", "k", "v"));
+        await().ignoreExceptions().untilAsserted(change::run);
+        b.call(new UpdateBrokerConfig(UTF_8.encode("namesrvAddr=127.0.0.1:" + TestPorts.reserve())));
+        await().until(() -> !isRegistered("b"));
+        var unused = ClusterCatalog.sync(b);
+        ok("user delete shop -y");
+        stopGroup("a");
+
+        b.call(new UpdateBrokerConfig(UTF_8.encode("namesrvAddr=" + cluster.addresses())));
+
+        await().until(() -> isRegistered("b"));
+        await().untilAsserted(() -> assertWithheld(b, "shop"));
+        assertThatThrownBy(change::run).hasMessageContaining("rights cannot be checked");
+        ok("kv put n k v");
+        assertThat(cluster.run("doctor" + signedBy("shop")).out())
+                .contains("lacks a change of your own user")
+                .doesNotContain("brokerIP1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void revocationOutlastsTheOnlyStoreThatHasIt(boolean isRemoved) throws Exception {
+        ok("acl grant shop Get Topic:orders");
+        String rotation = "user rotate shop --overlap 0s --secret-file " + file("next", "next-secret");
+        stopGroup("b");
+        ok(rotation);
+        stopGroup("a");
+        startGroup("b");
+
+        ok("acl grant shop Sub Topic:orders");
+        assertWithheld(b, "shop");
+        if (isRemoved) {
+            assertThat(cluster.expect(0, "broker remove a -y" + credentials).err())
+                    .contains("changes that only a has are lost", "user shop");
+        } else {
+            Files.move(directory.resolve("a"), directory.resolve("unmounted"));
+            startGroup("a");
+        }
+        assertWithheld(b, "shop");
+        stopGroup("b");
+        startGroup("b");
+        assertWithheld(b, "shop");
+        assertThat(output("doctor")).contains("repeat that 'pharos user rotate' command");
+
+        ok(rotation + (isRemoved ? "" : " --broker b"));
+        await().until(() -> sends(b, "shop", "next-secret"));
+        assertThat(sends(b, "shop", "shop-secret")).isFalse();
+    }
+
+    @Test
+    void recoverNamesTheUsersThatItDeletes() throws Exception {
+        ok("user create local --broker b");
+        stopGroup("b");
+        deleteStoreId("b");
+        startGroup("b");
+
+        await().untilAsserted(() -> assertThat(output("recover b --replica 0")).contains("delete user local"));
+        assertThat(output("user list")).as("before the confirmation").contains("local");
+        ok("recover b --replica 0 -y");
+        assertThat(output("user list")).contains("shop").doesNotContain("local");
+    }
+
     @Test
     void groupThatItsPeerDeniesRefusesADeletedUser() throws Exception {
         stopGroup("b");
-        ok("user delete shop -y");
+        ok("user delete shop -y", "topic delete orders -y");
         stopGroup("a");
         startGroup("a", "brokerAllow=127.0.0.9");
 
         startGroup("b");
 
-        assertThat(sends(b, "shop", "shop-secret")).isFalse();
+        assertThatThrownBy(
+                        () -> TestCluster.send(new BrokerClient(client("shop", "shop-secret"), b.ref()), "orders", "m"))
+                .hasMessageContaining("user shop has changed");
         assertThat(output("doctor")).contains("b: is behind the cluster: user shop");
+
+        cluster.nameServer(0).close();
+        var unused = ClusterCatalog.sync(b);
+        assertThatThrownBy(() -> TestCluster.send(b, "orders", "without a roster"))
+                .hasMessageContaining("topic orders has changed");
     }
 
     @Test
@@ -571,6 +664,7 @@ class CatalogTest {
         List<BrokerClient> replicas = List.of(startGroup("c1", elected), startGroup("c2", elected));
         await().until(() -> output("doctor").contains("running replicas in sync: 2"));
         await().untilAsserted(() -> ok("broker add c"));
+        ok("acl grant shop Get Topic:orders");
         stopGroup("c2");
         stopGroup("c1");
         ok("user delete shop -y");
@@ -580,6 +674,7 @@ class CatalogTest {
         startGroup("c2", elected);
         // The slave needs a round in which it sees its master.
         await().during(Duration.ofSeconds(4)).until(() -> !sends(replicas.get(0), "shop", "shop-secret"));
+        replicas.forEach(replica -> assertWithheld(replica, "shop"));
 
         await().untilAsserted(() -> ok("broker elect c"));
 
@@ -587,15 +682,20 @@ class CatalogTest {
         assertThat(sends(replicas.get(1), "shop", "shop-secret")).isFalse();
     }
 
+    /** The store then has a new id, as after a restore. */
+    private void deleteStoreId(String name) throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve(name))) {
+            Files.delete(
+                    files.filter(file -> file.endsWith("store-id")).findFirst().orElseThrow());
+        }
+    }
+
     @Test
     void restoredBackupRefusesADeletedUserWhileTheOthersAreDown() throws Exception {
         stopGroup("b");
         ok("user delete shop -y");
         stopGroup("a");
-        try (Stream<Path> files = Files.walk(directory.resolve("b"))) {
-            Files.delete(
-                    files.filter(file -> file.endsWith("store-id")).findFirst().orElseThrow());
-        }
+        deleteStoreId("b");
         startGroup("b");
         var unused = ClusterCatalog.sync(b);
 
@@ -627,6 +727,7 @@ class CatalogTest {
 
     @Test
     void fullCatalogRefusesOnlyAFurtherNameWhileAGroupIsDown() throws Exception {
+        ok("user update shop --super");
         stopGroup("b");
         stopGroup("a");
         GenerationalFile file =
@@ -634,9 +735,11 @@ class CatalogTest {
         byte[] snapshot = file.load().content().orElseThrow();
         int countAt = Long.BYTES + 1;
         int stored = ByteBuffer.wrap(snapshot).getInt(countAt);
-        ByteBuffer.wrap(snapshot).putInt(countAt, 100_000);
+        // Five entries of the reserve are left.
+        int entries = 106_245;
+        ByteBuffer.wrap(snapshot).putInt(countAt, entries);
         Encoder full = new Encoder().raw(snapshot);
-        for (int i = stored; i < 100_000; i++) {
+        for (int i = stored; i < entries; i++) {
             full.bytes(new Encoder()
                     .text("TOPIC")
                     .text("former-" + i)
@@ -649,8 +752,11 @@ class CatalogTest {
         file.write(full.toBytes());
         startGroup("a");
 
+        ok("group create g1", "group create g2", "group create g3", "group create g4");
         assertThat(cluster.fails("topic create further" + credentials))
-                .contains("the catalog is full with 100000 entries");
+                .contains("the catalog is full with 106249 entries", "creator[user admin] has 4 of them");
+        await().untilAsserted(() -> assertThat(output("doctor")).contains("limit of 100000 catalog entries"));
+        cluster.ok("topic create other" + signedBy("shop"));
         assertThat(a.topics()).doesNotContainKey("further");
         ok("user delete shop -y", "topic update orders -q 5", "broker remove b -y", "topic create further");
     }

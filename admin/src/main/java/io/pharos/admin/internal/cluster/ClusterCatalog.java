@@ -11,6 +11,8 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
+import io.pharos.protocol.internal.catalog.kind.UserChange;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -43,6 +46,7 @@ public final class ClusterCatalog {
     private final @Nullable String obstacle;
     private volatile boolean hasRecorded;
     private final AtomicInteger unrecorded = new AtomicInteger();
+    private final Set<String> recordedNotes = ConcurrentHashMap.newKeySet();
 
     private volatile boolean leavesOutAbsent;
 
@@ -137,6 +141,23 @@ public final class ClusterCatalog {
                 .mapToLong(GetCatalogStatus.Status::nextMillis)
                 .max()
                 .orElse(members.client().poller().clock().wallMillis());
+    }
+
+    /** A warning for each running group that is behind, because the member that is to be removed may have what it lacks. */
+    public static List<String> risksOfRemoving(Roster members, String name) {
+        if (!members.isMember(name)) {
+            return List.of();
+        }
+        List<BrokerClient> others = members.brokers().stream()
+                .filter(other -> other.ref().cluster().equals(members.clusterOf(name))
+                        && !other.name().equals(name))
+                .toList();
+        return members.client().gather(others, other -> other.runtime().stats().values()).value().entrySet().stream()
+                .filter(stats -> stats.getValue().containsKey(GetCatalogStatus.BEHIND_KEY))
+                .map(stats -> "changes that only " + name + " has are lost with it, and "
+                        + stats.getKey().name() + " is behind the cluster: "
+                        + stats.getValue().get(GetCatalogStatus.BEHIND_KEY))
+                .toList();
     }
 
     /** Whether a broker has said that it cannot follow the catalog. */
@@ -245,12 +266,26 @@ public final class ClusterCatalog {
                                     (wouldMoveKeys(request, tag) ? forRunningGroups(tag) : tag).addTo(request));
                             if (response.ext().get(ChangeTag.FIELD) != null) {
                                 hasRecorded = true;
+                                rememberUserChange(sharing.subject(), request);
                             } else if (response.code() == ResponseCode.SUCCESS) {
                                 unrecorded.incrementAndGet();
                             }
                             return response;
                         },
                         step);
+    }
+
+    private void rememberUserChange(@Nullable String user, Request request) {
+        if (user != null) {
+            UserChange.madeBy(request).ifPresent(change -> recordedNotes.add(NoteKeys.recorded(user, change)));
+        }
+    }
+
+    /** The keys of the notes for this command's changes of a user that a broker has recorded. */
+    Stream<String> recordedNotes(String user) {
+        return Stream.of(UserChange.values())
+                .map(change -> NoteKeys.recorded(user, change))
+                .filter(recordedNotes::contains);
     }
 
     /** The keys of an ordered topic would move at whatever time an absent group returns, so only an operator extends it. */

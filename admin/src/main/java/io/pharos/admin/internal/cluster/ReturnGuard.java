@@ -12,6 +12,8 @@ import io.pharos.protocol.internal.roster.RosterEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,7 @@ final class ReturnGuard {
     private final boolean removes;
     private final int unrecordedBefore;
     private final List<Outcome> failures = new ArrayList<>();
+    private final Set<String> noted = new TreeSet<>();
 
     ReturnGuard(ChangePlan plan, ClusterCatalog catalog) {
         this.plan = plan;
@@ -92,15 +95,26 @@ final class ReturnGuard {
                 .filter(name -> !revokes || (!isRecorded && catalog.reaches(name)))
                 .forEach(name -> guard(name, isRecorded && catalog.reaches(name)));
         if (revokes) {
-            // Its master is down, and it may be removed before the command is repeated.
+            // Its master is down or frozen, and a group may be removed before the command is repeated.
             outcomes.stream()
                     .filter(outcome -> !outcome.ok())
+                    .filter(outcome -> members.lacksReplica(outcome.target())
+                            || (!outcome.hasResponse() && isRecorded && catalog.reaches(outcome.target())))
                     .map(Outcome::target)
-                    .filter(name ->
-                            members.registered().contains(name) && members.isMember(name) && members.lacksReplica(name))
+                    .filter(name -> members.registered().contains(name) && members.isMember(name))
                     .forEach(name -> guard(name, isRecorded && catalog.reaches(name)));
+            noted.forEach(this::noteRecorded);
         }
         return Stream.concat(outcomes.stream(), failures.stream()).toList();
+    }
+
+    /** Lets the group refuse the user even if all stores with the change are lost. The change may have ended the caller's right to note that. */
+    private void noteRecorded(String name) {
+        var unused = AdminClient.attempt(new GroupNotes(members, name), notes -> {
+            catalog.recordedNotes(requireNonNull(requireNonNull(plan.shared()).subject()))
+                    .forEach(key -> notes.put(NoteKeys.changed(name), key, catalog.millis(), Integer.MAX_VALUE));
+            return name;
+        });
     }
 
     private void guard(String name, boolean catchesUp) {
@@ -120,6 +134,7 @@ final class ReturnGuard {
                         NoteKeys.of(kind, subject),
                         catalog.millis(),
                         revokes ? Integer.MAX_VALUE : MAX_NOTES);
+                noted.add(name);
             } else if (!catchesUp && (revokes || removes)) {
                 notes.put(NoteKeys.earlier(name), NoteKeys.INCOMPLETE, 0, Integer.MAX_VALUE);
             } else if (!catchesUp && members.isRetired(name)) {

@@ -22,6 +22,7 @@ import io.pharos.admin.internal.order.SlotProblem;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.replication.LimitWarning;
 import io.pharos.protocol.namesrv.GetAllTopicList;
@@ -179,6 +180,12 @@ public final class Doctor {
                 findings.addAll(store(subject, report.runtime(), report.config()));
             } else if (replica.state() == Replica.State.DENIED) {
                 findings.add(Finding.denied(name, String.valueOf(replica.problem())));
+            } else if (String.valueOf(replica.problem()).contains(GetCatalogStatus.NOT_CAUGHT_UP)) {
+                findings.add(new Finding(
+                        Check.DRIFT,
+                        name,
+                        "lacks a change of your own user, so it refuses you at " + replica.address(),
+                        "start the other broker groups, or sign this command with the servers' credential"));
             } else if (replica.state() == Replica.State.UNREACHABLE
                     && cluster.roster().client().lacksAlias(replica.address())) {
                 findings.add(NetworkChecks.unreachableReplica(name, replica.address()));

@@ -21,6 +21,11 @@ public record Outcome(
         return new AdminException(AdminException.Kind.REJECTED, code, detail);
     }
 
+    /** Whether this failure has a server's response code. */
+    public boolean hasResponse() {
+        return code != AdminException.NO_CODE;
+    }
+
     /** Whether the server runs, and has denied the caller. */
     public boolean isDenial() {
         return code == ResponseCode.NO_PERMISSION;

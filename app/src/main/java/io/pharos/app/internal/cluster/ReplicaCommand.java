@@ -1,5 +1,6 @@
 package io.pharos.app.internal.cluster;
 
+import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.order.KeyMoves;
@@ -47,6 +48,7 @@ public final class ReplicaCommand extends CommandGroup {
             ControllerAdmin admin = new ControllerAdmin(admin());
             List<String> addresses = controllerAddresses(admin);
             if (replica == null) {
+                ClusterCatalog.risksOfRemoving(Roster.read(admin()), broker).forEach(output()::notice);
                 confirm("forget " + broker + ", and which of its replicas have all its messages");
                 admin.removeGroup(addresses, broker);
                 Roster roster = members();

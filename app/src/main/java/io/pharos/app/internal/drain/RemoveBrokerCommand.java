@@ -1,5 +1,6 @@
 package io.pharos.app.internal.drain;
 
+import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -43,6 +44,7 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
         } else if (roster.registered().contains(broker)) {
             throw AdminException.rejected(broker + " is running; run 'pharos drain " + broker + "', or stop it first");
         } else if (roster.isMember(broker)) {
+            ClusterCatalog.risksOfRemoving(roster, broker).forEach(output()::notice);
             confirm("go on without " + broker + " and the messages that it stores");
             new KeyMoves(admin()).retire(broker);
             if (roster.remove(broker)) {

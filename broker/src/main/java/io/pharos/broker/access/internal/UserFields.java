@@ -16,6 +16,7 @@ import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.catalog.kind.UserChange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,16 @@ public final class UserFields {
             Optional.ofNullable(sent.password()).ifPresent(given -> fields.add(SECRET));
         }
         return new Named(change.name(), fields);
+    }
+
+    /** Whether a change of a kind can set a field. */
+    public static boolean isSetBy(UserChange change, String field) {
+        return switch (change) {
+            case DELETION -> false;
+            case SECRET -> field.equals(SECRET);
+            case STATUS -> field.equals(SUPER) || field.equals(ENABLED);
+            case RIGHTS -> field.startsWith(RIGHT);
+        };
     }
 
     private static String nameOf(AclEntry.Policy policy, AclResource resource) {

@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
+import io.pharos.protocol.internal.catalog.kind.UserChange;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,11 +42,13 @@ final class CatalogExchange {
     private final ChangeNotes notes;
     private final EarlierRecords records;
 
-    private boolean hasLoadedNotes;
+    private boolean hasLoadedRecords;
     private boolean hasReachedPeer;
+
+    /** Whether this broker has compared its catalog with all members since it has read its latest note. */
     private boolean hasReachedAll;
 
-    /** Whether this slave leaves it to its master to withhold what has changed. That ends with its promotion. */
+    /** Whether this slave leaves it to its master to withhold what its earlier records name. That ends with its promotion. */
     private boolean reliesOnMaster;
 
     private int unansweredRounds;
@@ -86,7 +89,7 @@ final class CatalogExchange {
         sources = directory.sources();
         catalog = recorder.catalog();
         backlog = new Backlog(sources.self(), recorder);
-        notes = new ChangeNotes(directory, recorder, tables);
+        notes = new ChangeNotes(sources.self(), recorder);
         records = new EarlierRecords(directory, peers, recorder, tables);
     }
 
@@ -119,6 +122,11 @@ final class CatalogExchange {
         repeatsRemovals = true;
     }
 
+    /** See {@link ChangeNotes#repeated}. */
+    void repeated(String user, UserChange change) {
+        notes.repeated(user, change);
+    }
+
     void run(Cause cause) {
         if (!sources.canExchange()) {
             return;
@@ -128,13 +136,15 @@ final class CatalogExchange {
         Map<String, String> masters = listed.orElseGet(TreeMap::new);
         boolean hasOwnMaster = masters.values().removeIf(sources.self()::equals) && !sources.isMaster();
         isAlone = listed.isPresent() && masters.isEmpty() && catalog.latest() == 0;
-        if (listed.isPresent() && !hasLoadedNotes) {
-            hasLoadedNotes = true;
-            notes.load();
-            records.load();
+        if (cause != Cause.STARTUP && sources.isMaster()) {
+            notes.markRepeated();
         }
-        // A slave gets the changes from its master's log.
-        Map<String, Page> pages = hasOwnMaster && hasCompared ? Map.of() : pull(masters, cause);
+        if (listed.isPresent()) {
+            readNotes();
+        }
+        // A slave gets the changes from its master's log, and asks the others only whether a noted change exists.
+        Map<String, Page> pages =
+                hasOwnMaster && hasCompared && doubted().findAny().isEmpty() ? Map.of() : pull(masters, cause);
         hasReachedPeer |= !pages.isEmpty()
                 || masters.values().stream().anyMatch(peers::isPaused)
                 || (hasOwnMaster && cause == Cause.TIMER);
@@ -174,16 +184,46 @@ final class CatalogExchange {
         tables.withhold(withheld, cause == Cause.STARTUP);
     }
 
+    /** In every round, because a broker does not know that it was frozen or cut off, and has counted as down. */
+    private void readNotes() {
+        if (notes.update(directory.notes(notes.namespace()))) {
+            hasReachedAll = false;
+            matchNotes();
+            // The rest of the round may wait for a master that does not respond.
+            alsoWithhold(Stream.concat(doubted(), notes.missing().map(ChangeNotes.Missing::user)));
+        }
+        if (!hasLoadedRecords) {
+            hasLoadedRecords = true;
+            records.load();
+        }
+    }
+
+    private void matchNotes() {
+        notes.match(notes.isEmpty() ? Stream.empty() : tables.keys());
+    }
+
+    private void alsoWithhold(Stream<Key> keys) {
+        withheld = Stream.concat(withheld.stream(), keys).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The noted subjects whose change a member may have. The groups that respond may have been down too. */
+    private Stream<Key> doubted() {
+        return hasReachedAll ? Stream.empty() : notes.unapplied();
+    }
+
+    /** False if no name server responds. */
     private boolean areAllMembers(Map<String, String> masters, Set<String> responding) {
         List<String> reached = responding.stream()
                 .map(address -> requireNonNull(masters.get(address)))
                 .toList();
-        return directory.roster().values().stream()
-                .filter(group -> group.state() == RosterEntry.State.MEMBER)
-                .map(RosterEntry::name)
-                .allMatch(name -> name.equals(sources.self())
-                        || reached.contains(name)
-                        || (peers.isPaused(name) && !Members.isStoredFollower(catalog, name)));
+        Map<String, RosterEntry> roster = directory.roster();
+        return !roster.isEmpty()
+                && roster.values().stream()
+                        .filter(group -> group.state() == RosterEntry.State.MEMBER)
+                        .map(RosterEntry::name)
+                        .allMatch(name -> name.equals(sources.self())
+                                || reached.contains(name)
+                                || (peers.isPaused(name) && !Members.isStoredFollower(catalog, name)));
     }
 
     private Map<String, Page> pull(Map<String, String> masters, Cause cause) {
@@ -205,8 +245,12 @@ final class CatalogExchange {
         pages.entrySet()
                 .removeIf(page -> page.getValue().digest() != catalog.digest()
                         && !pullFrom(page.getKey(), requireNonNull(masters.get(page.getKey()))));
-        if (cause != Cause.TIMER || isFirst) {
+        if (cause != Cause.TIMER || isFirst || doubted().findAny().isPresent()) {
             backlog.markDue();
+        }
+        if (!notes.isEmpty()) {
+            // A group that has missed a deletion too may offer the user.
+            alsoWithhold(backlog.withheld(false).stream());
         }
         return pages;
     }
@@ -253,6 +297,7 @@ final class CatalogExchange {
         backlog.apply(
                 own == null || repeatsRemovals ? 0 : awaitsOperator ? Backlog.UNDECIDED : keptUntilMillis(own),
                 () -> sources.isMaster() && !directory.calls().isStopped());
+        matchNotes();
         roster.values().removeIf(group -> group.state() != RosterEntry.State.MEMBER);
         reached.values().retainAll(roster.keySet());
         if (own != null && (roster.isEmpty() || own.lostStore() != null)) {
@@ -267,7 +312,11 @@ final class CatalogExchange {
             RosterEntry.MasterStore store = own.master();
             boolean hadOtherStore = store != null && !store.superseded().isEmpty();
             if (!awaitsOperator && reached.values().containsAll(roster.keySet()) && backlog.size() == 0) {
-                notes.settle(hadOtherStore);
+                Set<String> ended = notes.settle();
+                // An earlier store of this group may return, and need the notes.
+                if (!hadOtherStore) {
+                    ended.forEach(note -> directory.deleteNote(notes.namespace(), note));
+                }
                 records.finish(hadOtherStore);
             }
         }
@@ -284,17 +333,22 @@ final class CatalogExchange {
         Set<Key> keys = new HashSet<>(backlog.withheld(mayApply));
         List<Key> toKeep = backlog.retentions().collect(Collectors.toCollection(ArrayList::new));
         List<String> lines = new ArrayList<>(backlog.refusals());
-        // The group that responds may have been down too.
-        notes.unapplied()
-                .filter(key -> !hasReachedAll && !reliesOnMaster)
-                .sorted()
-                .forEach(key -> {
-                    keys.add(key);
-                    toKeep.add(key);
-                    lines.add(
-                            key
-                                    + ": it has changed, and no running broker group has the change; start the others, or remove those that are gone");
-                });
+        matchNotes();
+        Set<Key> explained = new HashSet<>();
+        notes.missing().filter(missing -> !keys.contains(missing.user())).forEach(missing -> {
+            explained.add(missing.user());
+            lines.add(missing.user()
+                    + ": it has changed, and no running broker group has the change; start the group that has it, or repeat that "
+                    + missing.change().command() + " command");
+        });
+        keys.addAll(explained);
+        doubted().filter(key -> !explained.contains(key)).sorted().forEach(key -> {
+            keys.add(key);
+            toKeep.add(key);
+            lines.add(
+                    key
+                            + ": it has changed, and no running broker group has the change; start the others, or remove those that are gone");
+        });
         records.unsettled().filter(key -> !ignoresRecords).sorted().forEach(key -> {
             toKeep.add(key);
             if (key.kind() == CatalogKind.USER) {

@@ -8,15 +8,18 @@ import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.AuthorizeChange;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.UserChange;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Interceptor;
 import io.pharos.server.access.Plane;
@@ -24,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +37,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -263,17 +268,44 @@ public final class CatalogService {
 
     /** The step of a request in the pipeline; null if it needs none. */
     public @Nullable Interceptor step(RequestDescriptor<?> descriptor) {
-        if (descriptor.plane() == Plane.BROKER) {
+        if (descriptor.spec().equals(AuthorizeChange.SPEC)) {
+            return (request, sender, handler) -> {
+                String operator =
+                        ((AuthorizeChange) request).signed().command().ext().get(Signatures.ACCESS_KEY);
+                requireCurrent(exchange.withheld(), descriptor, request, operator);
+                return handler.get();
+            };
+        } else if (descriptor.plane() == Plane.BROKER) {
             return null;
         }
         boolean isChange = CatalogKind.changedBy(descriptor.spec()).isPresent();
+        boolean changesUser = CatalogKind.changedBy(descriptor.spec()).orElse(null) == CatalogKind.USER;
         return (request, sender, handler) -> {
             Set<Key> withheld = exchange.withheld();
             if (!withheld.isEmpty()) {
                 requireCurrent(withheld, descriptor, request, sender.credential());
             }
+            if (changesUser && !withheld.isEmpty() && sources.isMaster()) {
+                return changeUser(withheld, request, () -> tagged.intercept(request, sender, handler));
+            }
             return isChange ? tagged.intercept(request, sender, handler) : handler.get();
         };
+    }
+
+    /** An operator who repeats a missing change ends the refusal of that user. */
+    private CompletionStage<Reply> changeUser(
+            Set<Key> withheld, Request request, Supplier<CompletionStage<Reply>> handler) {
+        String user = sources.users().namedBy(request).user();
+        Optional<UserChange> change = UserChange.madeBy(request);
+        return handler.get().thenApply(reply -> {
+            if (reply.code() == ResponseCode.SUCCESS
+                    && change.isPresent()
+                    && withheld.contains(new Key(CatalogKind.USER, user))) {
+                exchange.repeated(user, change.get());
+                var unused = request(CatalogExchange.Cause.DEMAND);
+            }
+            return reply;
+        });
     }
 
     /** Clients try again, or try another broker, after this code. A heartbeat names all groups of its client, and delivers nothing. */
@@ -295,7 +327,7 @@ public final class CatalogService {
                             key + " has changed, and "
                                     + (sources.nameServers().store().isRefused()
                                             ? "the name servers refuse this broker's store;"
-                                            : "this broker has not caught up yet; send the request again, or")
+                                            : GetCatalogStatus.NOT_CAUGHT_UP + "; send the request again, or")
                                     + " see 'pharos doctor'");
                 });
     }

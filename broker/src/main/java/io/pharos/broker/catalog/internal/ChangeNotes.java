@@ -1,78 +1,148 @@
 package io.pharos.broker.catalog.internal;
 
+import io.pharos.broker.access.internal.UserFields;
 import io.pharos.protocol.internal.catalog.ChangeTag;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
+import io.pharos.protocol.internal.catalog.kind.UserChange;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The users, topics and consumer groups that the name servers know to have changed while this group was down. A broker that
- * reaches no other master withholds them. A note never changes anything. One thread uses it.
+ * The users, topics and consumer groups that the name servers know to have changed while this group was away. A broker withholds
+ * them until it has compared its catalog with all members, and a user with a {@link Missing} change beyond that. A note never changes
+ * anything. One thread uses it, except for {@link #repeated}.
  */
 final class ChangeNotes {
-
-    private final ClusterDirectory directory;
     private final Recorder recorder;
-    private final BrokerTables tables;
     private final String namespace;
+    private final Map<String, Long> notes = new HashMap<>();
 
-    private Map<String, Long> notes = Map.of();
+    /** A name server may keep a note that has ended. */
+    private final Map<String, Long> ended = new HashMap<>();
+
+    private final Set<String> repeated = ConcurrentHashMap.newKeySet();
     private List<Key> subjects = List.of();
 
-    ChangeNotes(ClusterDirectory directory, Recorder recorder, BrokerTables tables) {
-        this.directory = directory;
-        this.recorder = recorder;
-        this.tables = tables;
-        namespace = NoteKeys.changed(directory.sources().self());
+    /** A change that another group has recorded, and that this group has neither fetched nor got from a further command. */
+    record Missing(Key user, UserChange change) {
+        private String note() {
+            return NoteKeys.recorded(user.name(), change);
+        }
     }
 
-    void load() {
-        notes = directory.notes(namespace);
-        subjects = notes.isEmpty()
-                ? List.of()
-                : tables.keys().filter(key -> notes.containsKey(noteOf(key))).toList();
+    ChangeNotes(String self, Recorder recorder) {
+        this.recorder = recorder;
+        namespace = NoteKeys.changed(self);
+    }
+
+    String namespace() {
+        return namespace;
+    }
+
+    /** Takes what the name servers list now, and returns whether a note is new. One that is still needed stays, because its server may be down. */
+    boolean update(Map<String, Long> listed) {
+        Set<String> needed = Stream.concat(
+                        unapplied().map(ChangeNotes::noteOf), missing().map(Missing::note))
+                .collect(Collectors.toSet());
+        notes.keySet().removeIf(note -> !listed.containsKey(note) && !needed.contains(note));
+        Map<String, Long> added = new HashMap<>(listed);
+        added.entrySet()
+                .removeIf(note ->
+                        note.getValue() <= Math.max(millisOf(note.getKey()), ended.getOrDefault(note.getKey(), -1L)));
+        notes.putAll(added);
+        return !added.isEmpty();
+    }
+
+    /** Finds the subjects of the notes among those that exist. A note has only a hash of a user's name. */
+    void match(Stream<Key> existing) {
+        subjects = existing.filter(key -> notes.containsKey(noteOf(key))
+                        || changesOf(key).findAny().isPresent())
+                .toList();
     }
 
     private static String noteOf(Key key) {
         return NoteKeys.of(key.kind(), key.name());
     }
 
-    private long millisOf(Key key) {
-        return notes.getOrDefault(noteOf(key), 0L);
+    /** -1 without such a note. */
+    private long millisOf(String note) {
+        return notes.getOrDefault(note, -1L);
     }
 
     boolean isEmpty() {
         return notes.isEmpty();
     }
 
-    void forget() {
-        notes = Map.of();
-        subjects = List.of();
-    }
-
-    /** The subjects that have changed in a way that this group has not applied. */
+    /** The subjects that may have changed in a way that this group has not applied. */
     Stream<Key> unapplied() {
         return subjects.stream()
-                .filter(key -> ChangeTag.millisOf(recorder.catalog().get(key).latest()) < millisOf(key)
-                        && !recorder.isMarked(markOf(key), millisOf(key)));
+                .filter(key -> isOpen(noteOf(key), recorder.catalog().get(key).latest()));
     }
 
-    private String markOf(Key key) {
-        return namespace + " " + noteOf(key);
+    Stream<Missing> missing() {
+        return subjects.stream().flatMap(this::changesOf).filter(change -> isOpen(change.note(), stampOf(change)));
     }
 
-    /**
-     * Ends the notes, once this group has all changes of all members.
-     *
-     * @param keepsNotes whether an earlier store of this group may return, and need them
-     */
-    void settle(boolean keepsNotes) {
-        // The brokers have refused the commands of these notes, and a name server may deny their deletion.
-        unapplied().forEach(key -> recorder.mark(markOf(key), millisOf(key)));
-        if (!keepsNotes) {
-            notes.keySet().forEach(note -> directory.deleteNote(namespace, note));
+    private Stream<Missing> changesOf(Key key) {
+        return key.kind() != CatalogKind.USER
+                ? Stream.empty()
+                : Stream.of(UserChange.values())
+                        .map(change -> new Missing(key, change))
+                        .filter(change -> notes.containsKey(change.note()));
+    }
+
+    /** That of the last change of the same kind here. A grant must not pass for a deletion or a new secret. */
+    private long stampOf(Missing missing) {
+        Entry entry = recorder.catalog().get(missing.user);
+        return entry.fields().keySet().stream()
+                .filter(field -> UserFields.isSetBy(missing.change, field))
+                .mapToLong(entry::stampOf)
+                .reduce(entry.start(), Math::max);
+    }
+
+    private boolean isOpen(String note, long appliedStamp) {
+        return ChangeTag.millisOf(appliedStamp) < millisOf(note)
+                && !recorder.isMarked(namespace + " " + note, millisOf(note));
+    }
+
+    private void mark(String note) {
+        recorder.mark(namespace + " " + note, millisOf(note));
+    }
+
+    /** An operator has changed a withheld user, perhaps without the catalog, or by a clock that is behind the note's. Thread-safe. */
+    void repeated(String user, UserChange change) {
+        repeated.add(NoteKeys.recorded(user, change));
+    }
+
+    /** Stores what was {@link #repeated}. Only a master may call it. */
+    void markRepeated() {
+        for (String note : List.copyOf(repeated)) {
+            if (notes.containsKey(note)) {
+                mark(note);
+            }
+            repeated.remove(note);
         }
-        forget();
+    }
+
+    /** Ends the notes for this run, except those of missing changes, and returns them. */
+    Set<String> forget() {
+        Map<String, Long> ending = new HashMap<>(notes);
+        missing().map(Missing::note).forEach(ending::remove);
+        ended.putAll(ending);
+        notes.keySet().removeAll(ending.keySet());
+        return ending.keySet();
+    }
+
+    /** As {@link #forget}, but for good, once this group has all changes of all members. */
+    Set<String> settle() {
+        // The brokers have refused the commands of these notes, and a name server may deny their deletion.
+        unapplied().map(ChangeNotes::noteOf).forEach(this::mark);
+        return forget();
     }
 }

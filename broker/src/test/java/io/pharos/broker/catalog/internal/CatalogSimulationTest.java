@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
+import io.pharos.protocol.internal.catalog.kind.UserChange;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
@@ -24,10 +26,9 @@ import org.junit.jupiter.api.Test;
 @Tag(Tags.SCALED)
 class CatalogSimulationTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
-    private static final List<Key> KEYS = List.of(
-            new Key(CatalogKind.USER, "shop"),
-            new Key(CatalogKind.GROUP, "billing"),
-            new Key(CatalogKind.TOPIC, "orders"));
+    private static final Key USER = new Key(CatalogKind.USER, "shop");
+    private static final List<Key> KEYS =
+            List.of(USER, new Key(CatalogKind.GROUP, "billing"), new Key(CatalogKind.TOPIC, "orders"));
 
     /** {@code fields} is null for a deletion. */
     private record Change(Key key, ChangeTag tag, Map<String, String> fields) {}
@@ -52,6 +53,8 @@ class CatalogSimulationTest {
         private final List<Delivery> inFlight = new ArrayList<>();
         private final SortedMap<Long, Change> accepted = new TreeMap<>();
         private final Map<String, SimulatedGroup.Image> images = new HashMap<>();
+        private final Map<String, Long> listed = new HashMap<>();
+        private long deletionMillis;
 
         Run(long seed) {
             random = new Random(seed);
@@ -77,11 +80,16 @@ class CatalogSimulationTest {
                     case 5, 6, 7 -> exchange(group, any(groups));
                     default -> deliver();
                 }
+                checkNotes(group);
             }
             for (int round = 0; round < 2; round++) {
                 groups.forEach(group -> group.catchUpWith(groups.toArray(SimulatedGroup[]::new)));
             }
             for (SimulatedGroup group : groups) {
+                checkNotes(group);
+                assertThat(group.notes.missing())
+                        .as("nobody is refused in the end")
+                        .isEmpty();
                 assertThat(group.rows).as(group.name).isEqualTo(model());
                 assertThat(group.catalog.digest())
                         .isEqualTo(groups.get(0).catalog.digest());
@@ -126,7 +134,23 @@ class CatalogSimulationTest {
             }
             if (delivery.to.catalog.digest() != before) {
                 accepted.put(change.tag.stamp(), change);
+                if (change.fields == null && change.key.equals(USER)) {
+                    deletionMillis = Math.max(deletionMillis, ChangeTag.millisOf(change.tag.stamp()));
+                    listed.put(NoteKeys.recorded(USER.name(), UserChange.DELETION), deletionMillis);
+                }
             }
+        }
+
+        /** Neither a later update, nor a silent name server, nor the removal of the other groups ends the refusal of a deleted user. */
+        private void checkNotes(SimulatedGroup group) {
+            group.notes.update(listed);
+            group.notes.match(group.rows.keySet().stream());
+            group.notes.update(Map.of());
+            group.notes.forget();
+            assertThat(group.notes.missing().findAny().isPresent())
+                    .as("%s refuses the user", group.name)
+                    .isEqualTo(group.rows.containsKey(USER)
+                            && ChangeTag.millisOf(group.catalog.get(USER).stampOf(Entry.CREATED)) < deletionMillis);
         }
 
         /** A change that only the restored disk had would be lost, so another group has fetched them all. */

@@ -26,6 +26,7 @@ final class SimulatedGroup implements Tables {
     final Map<String, Long> purgedMillis = new TreeMap<>();
     final Set<Key> refused = new HashSet<>();
     Backlog backlog;
+    ChangeNotes notes;
     boolean isUp = true;
     long now;
 
@@ -38,6 +39,7 @@ final class SimulatedGroup implements Tables {
 
     void restart() {
         backlog = new Backlog(name, recorder);
+        notes = new ChangeNotes(name, recorder);
     }
 
     Image image() throws IOException {

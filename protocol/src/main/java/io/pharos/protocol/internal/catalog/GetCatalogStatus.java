@@ -23,6 +23,9 @@ public record GetCatalogStatus(boolean sync, boolean withExclusions) implements 
     /** The entry of a broker's runtime info that says why it is behind. It is absent otherwise. */
     public static final String BEHIND_KEY = "pharosCatalogBehind";
 
+    /** Part of the remark with which a broker refuses a subject whose change it lacks. */
+    public static final String NOT_CAUGHT_UP = "this broker has not caught up yet";
+
     /**
      * What only an operator brings to a group.
      *

@@ -37,6 +37,11 @@ public final class NoteKeys {
         return kind + ":" + (isHidden ? UUID.nameUUIDFromBytes(name.getBytes(UTF_8)) : name);
     }
 
+    /** In {@link #changed}: a broker has recorded this change. The user's own key is written earlier, so its command may have been refused. */
+    public static String recorded(String user, UserChange change) {
+        return of(CatalogKind.USER, user) + ":" + change;
+    }
+
     /** Whether a key in {@link #earlier} stands for a deletion or a purge. */
     public static boolean isRemoval(String key) {
         return key.startsWith("DELETED_") || key.startsWith("PURGED_");
