@@ -205,7 +205,10 @@ class LiteTopicsTest {
         cluster.ok("topic create chats --attribute message.type=LITE");
         cluster.ok("group create gateways --max-retries 0 --attribute lite.bind.topic=chats");
         cluster.ok("group create audit --attribute lite.bind.topic=chats");
-        cluster.ok("produce chats poison --lite alice");
+        String poison = client.producer()
+                .start()
+                .send(Message.of("chats", "poison").withLiteTopic("alice"))
+                .messageId();
         cluster.ok("produce chats next --lite alice");
         try (LiteConsumer consumer = client.consumer("gateways").startLite("chats")) {
             consumer.subscribe("alice");
@@ -222,5 +225,9 @@ class LiteTopicsTest {
                             popped -> popped.message().text() + popped.message().retries())
                     .containsExactly("poison0");
         }
+
+        cluster.ok("topic create news --attribute message.type=LITE");
+        cluster.ok("group update gateways --attribute lite.bind.topic=news");
+        assertThat(cluster.fails("dlq resend gateways -y --id " + poison)).contains("is from topic chats");
     }
 }

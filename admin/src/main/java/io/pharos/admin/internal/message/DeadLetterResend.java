@@ -126,7 +126,13 @@ public final class DeadLetterResend {
     }
 
     /** A copy that has become a dead letter replaces its original, so that the next run does not resend both. */
-    private static void send(BrokerClient target, String topic, MessageRecord letter, Runnable done) {
+    private void send(BrokerClient target, String topic, MessageRecord letter, Runnable done) {
+        String origin = MessageProperties.get(letter.properties(), MessageProperties.RETRY_TOPIC);
+        if (!topic.startsWith(Names.RETRY) && origin != null && !origin.equals(topic)) {
+            throw AdminException.rejected("a dead letter is from topic " + origin + ", but group " + group
+                    + " now reads only " + topic + "; restore its " + LiteGroup.BIND_TOPIC
+                    + ", or select the other letters with --topic " + topic);
+        }
         Resender.Copy copy = Resender.send(target, topic, letter, 0, 0);
         copy.verifyDurable();
         done.run();
