@@ -61,8 +61,9 @@ public final class PharosAdmin implements AutoCloseable {
      * @throws AdminFailure if no name server responds, or a broker denies this caller
      */
     public List<BrokerHealth> brokers() {
+        Session whole = new Session(session.client().withWholeView(), session.scope());
         ClusterSnapshot cluster =
-                Session.translate(() -> ClusterSnapshot.read(session.members().requireResponse(), true));
+                Session.translate(() -> ClusterSnapshot.read(whole.members().requireResponse(), true));
         session.requireBrokers(
                 cluster.failures().stream().filter(Outcome::isDenial).toList());
         return cluster.members().stream()

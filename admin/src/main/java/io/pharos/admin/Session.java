@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Runs the operations of a {@link PharosAdmin}, and turns each result that lacks a broker into an {@link AdminFailure}. */
 record Session(AdminClient client, Scope scope) {
     Roster members() {
-        return Roster.read(client.withWholeView());
+        return Roster.read(client);
     }
 
     /** Runs an operation, unless it would miss a broker group that is down. */
@@ -37,7 +37,7 @@ record Session(AdminClient client, Scope scope) {
 
     private <T> T run(Function<Roster, List<String>> catchingUp, Supplier<T> operation) {
         return translate(() -> {
-            Roster roster = Roster.read(client);
+            Roster roster = members();
             List<Outcome> down = roster.failures(scope);
             List<String> excused =
                     down.isEmpty() || roster.registered().isEmpty() ? List.of() : catchingUp.apply(roster);

@@ -24,7 +24,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.DeleteGroups;
-import io.pharos.protocol.internal.group.GroupPreview;
+import io.pharos.protocol.internal.view.GroupPreview;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Audit;

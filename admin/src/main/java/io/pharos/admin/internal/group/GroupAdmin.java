@@ -15,16 +15,15 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.topic.LiteTotals;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.ListGroupLags;
-import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -343,17 +342,14 @@ public final class GroupAdmin {
     private static Map<String, OptionalLong> liteLag(BrokerClient broker, GroupState state) {
         Map<String, OptionalLong> lag = new HashMap<>();
         for (String parent : Set.copyOf(state.liteParents().values())) {
-            Command response = broker.call(
-                    new ListLiteTopics(parent, "", 0),
-                    ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                    ResponseCode.TOPIC_NOT_EXIST,
-                    ResponseCode.INVALID_PARAMETER,
-                    ResponseCode.NO_PERMISSION);
-            if (response.code() == ResponseCode.SUCCESS) {
-                AdminClient.decode(broker.name(), response.body(), ListLiteTopics.Listing::decode)
-                        .groups()
-                        .forEach(group -> lag.put(group.group(), OptionalLong.of(group.lag())));
-            } else if (response.code() == ResponseCode.NO_PERMISSION) {
+            try {
+                LiteTotals.read(broker, parent)
+                        .ifPresent(totals ->
+                                totals.groups().forEach(group -> lag.put(group.group(), OptionalLong.of(group.lag()))));
+            } catch (AdminException refused) {
+                if (!refused.isMissingRight()) {
+                    throw refused;
+                }
                 state.liteParents().entrySet().stream()
                         .filter(bound -> bound.getValue().equals(parent))
                         .forEach(bound -> lag.put(bound.getKey(), OptionalLong.empty()));

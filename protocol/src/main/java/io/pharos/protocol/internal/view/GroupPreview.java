@@ -1,4 +1,4 @@
-package io.pharos.protocol.internal.group;
+package io.pharos.protocol.internal.view;
 
 import io.pharos.protocol.broker.GetGroupConfig;
 import io.pharos.protocol.frame.ExtFields;
