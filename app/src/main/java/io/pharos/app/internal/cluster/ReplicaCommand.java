@@ -48,7 +48,7 @@ public final class ReplicaCommand extends CommandGroup {
             ControllerAdmin admin = new ControllerAdmin(admin());
             List<String> addresses = controllerAddresses(admin);
             if (replica == null) {
-                ClusterCatalog.risksOfRemoving(Roster.read(admin()), broker).forEach(output()::notice);
+                ClusterCatalog.risksOfRemoving(members(), broker).forEach(output()::notice);
                 confirm("forget " + broker + ", and which of its replicas have all its messages");
                 admin.removeGroup(addresses, broker);
                 Roster roster = members();
