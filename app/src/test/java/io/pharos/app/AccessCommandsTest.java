@@ -172,6 +172,9 @@ class AccessCommandsTest {
         cluster.ok("produce payroll secret" + as("admin"));
         assertThat(cluster.fails("consume payroll --count 1" + as("billing")))
                 .contains("no permission to access Topic:payroll");
+        admin("acl grant billing All Topic:chats");
+        cluster.ok("topic create chats --attribute message.type=LITE" + as("billing"));
+        cluster.ok("lite list chats" + as("billing"));
         admin("acl grant billing List *");
         admin("acl grant billing Create Topic:invoices");
         cluster.ok("topic create invoices" + as("billing"));

@@ -7,6 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.OffsetReset;
+import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.message.QueueCursor;
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.console.internal.auth.Role;
@@ -22,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +169,32 @@ class TeamsTest {
     }
 
     @Test
+    void teamCountsDeadLettersAndResetsByTimeWithoutTheToolsGroup() throws Exception {
+        root.expect(200, "DELETE", "/users/shop/entries", "{'resource':'Group:TOOLS_CONSUMER'}");
+        AdminClient shop = cluster.admin.actingAs(new Credential("shop", "shop-secret"));
+
+        assertThat(new DeadLetters(shop).counts().value())
+                .containsExactly(new DeadLetters.Count("shop-billing", "a", 1, 1));
+        for (String topic : List.of("%DLQ%bank-billing", "shop-orders")) {
+            assertThatThrownBy(() -> new BrokerClient(shop, broker.ref()).lag("TOOLS_CONSUMER", topic))
+                    .hasMessageContaining("no permission");
+        }
+        long stored =
+                new QueueCursor(broker, "shop-orders", 0, 0, 1).next().get(0).storeMillis();
+        for (long after : List.of(0L, 1L)) {
+            assertThat(new OffsetReset(
+                                    shop,
+                                    Scope.ALL,
+                                    "shop-billing",
+                                    "shop-orders",
+                                    Instant.ofEpochMilli(stored + after))
+                            .preview())
+                    .map(OffsetReset.Move::to)
+                    .containsExactly(after);
+        }
+    }
+
+    @Test
     void changeIsPlannedFromWhatConcernsTheTeam() throws Exception {
         BrokerClient shop =
                 new BrokerClient(cluster.admin.actingAs(new Credential("shop", "shop-secret")), broker.ref());
@@ -204,8 +236,8 @@ class TeamsTest {
     @Test
     void whatATeamMayNotSeeIsNeitherMissingNorEmpty() throws Exception {
         ApiClient shop = login("shop");
-        assertThat(body(shop, "GET", "/topics/bank-orders")).contains("no permission");
-        assertThat(body(shop, "GET", "/groups/bank-billing")).contains("no permission");
+        shop.expect(403, "GET", "/topics/bank-orders", "");
+        shop.expect(403, "GET", "/groups/bank-billing", "");
         shop.expect(404, "GET", "/topics/shop-missing", "");
         shop.expect(404, "GET", "/groups/shop-missing", "");
         grant("shop", "Group:bank-billing", "Get");

@@ -197,11 +197,23 @@ public final class OffsetReset {
         return planned;
     }
 
-    /** Apache RocketMQ 4.9 returns the nearest message, which may be an earlier one, so the result is refined here. */
     private long firstOffsetAt(BrokerClient broker, int queueId, QueueRange range, Instant start) {
         if (!start.isAfter(Instant.EPOCH)) {
             return range.min();
         }
+        try {
+            return scanFor(broker, queueId, range, start);
+        } catch (AdminException refused) {
+            if (!refused.isMissingRight()) {
+                throw refused;
+            }
+            // A reset needs no right to read messages, and a broker that has users searches exactly.
+            return Math.max(range.min(), Math.min(range.max(), broker.offsetAt(topic, queueId, start)));
+        }
+    }
+
+    /** Apache RocketMQ 4.9 returns the nearest message, which may be an earlier one, so the result is refined here. */
+    private long scanFor(BrokerClient broker, int queueId, QueueRange range, Instant start) {
         QueueCursor cursor = new QueueCursor(
                 broker, topic, queueId, broker.offsetAt(topic, queueId, start.minusMillis(1)), range.max());
         while (cursor.hasNext()) {

@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.rpc;
 
+import io.pharos.protocol.frame.ResponseCode;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -32,6 +33,7 @@ public record Partial<T>(T value, List<Outcome> failures) {
         if (!failures.isEmpty()) {
             throw new AdminException(
                     AdminException.Kind.UNREACHABLE,
+                    failures.stream().allMatch(Outcome::isDenial) ? ResponseCode.NO_PERMISSION : AdminException.NO_CODE,
                     failures.stream().map(Outcome::detail).collect(Collectors.joining("; ")));
         }
     }

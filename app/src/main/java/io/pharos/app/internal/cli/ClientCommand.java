@@ -106,7 +106,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     /** The other commands need the whole cluster's tables. */
     private boolean concernsTopicsAndGroups() {
         CommandLine parent = commandLine().getParent();
-        return parent != null && Set.of("topic", "group", "dlq").contains(parent.getCommandName());
+        return parent != null && Set.of("topic", "group", "lite", "dlq").contains(parent.getCommandName());
     }
 
     /** The members of the cluster, as they were when the command first needed them. */

@@ -23,6 +23,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.view.OwnView;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
@@ -57,6 +58,9 @@ public final class RequestChecks {
     /** These settings open the broker, so Update on the cluster does not suffice to change them. */
     private static final Set<String> SUPER_USER_KEYS =
             Set.of(AccessKeys.REPORT_ONLY.name(), ReplicationKeys.HA_ALLOW.name());
+
+    private static final String TOOLS_GROUP = "TOOLS_CONSUMER";
+    private static final String RESEND_GROUP = "PHAROS_DLQ_RESEND";
 
     private final AccessControl access;
     private final MessageStore store;
@@ -177,15 +181,18 @@ public final class RequestChecks {
             return access.needs.of(resources, actions, topicActions);
         }
 
-        /** The right on a dead letter topic suffices to list it, which the tools do in groups of their own. */
+        /** The right on a dead letter topic suffices to list and count it, which the tools do in groups of their own. */
         private List<Resource> resourcesOf(Request request) {
             List<Resource> named = descriptor.resourcesOf(request);
             String topic = null;
-            if (request instanceof PullMessage pull && pull.consumerGroup().equals("TOOLS_CONSUMER")) {
+            if (request instanceof PullMessage pull && pull.consumerGroup().equals(TOOLS_GROUP)) {
                 topic = pull.topic();
             } else if (request instanceof QueryConsumerOffset query
-                    && query.consumerGroup().equals("PHAROS_DLQ_RESEND")) {
+                    && query.consumerGroup().equals(RESEND_GROUP)) {
                 topic = query.topic();
+            } else if (request instanceof GetGroupLag lag
+                    && (lag.group().equals(TOOLS_GROUP) || lag.group().equals(RESEND_GROUP))) {
+                topic = lag.topic();
             }
             return topic != null && topic.startsWith(Names.DEAD_LETTERS) ? List.of(Resource.topic(topic)) : named;
         }

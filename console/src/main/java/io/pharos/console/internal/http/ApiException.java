@@ -38,7 +38,8 @@ public final class ApiException extends RuntimeException {
         return switch (failure.kind()) {
             case INVALID -> new ApiException(400, field, failure.getMessage());
             case NOT_FOUND -> new ApiException(404, field, failure.getMessage());
-            case UNREACHABLE -> new ApiException(502, null, failure.getMessage());
+            case UNREACHABLE ->
+                new ApiException(failure.hasCode(ResponseCode.NO_PERMISSION) ? 403 : 502, null, failure.getMessage());
             case REJECTED ->
                 new ApiException(failure.hasCode(ResponseCode.NO_PERMISSION) ? 403 : 409, null, failure.getMessage());
         };
