@@ -258,6 +258,28 @@ class AccessCommandsTest {
     }
 
     @Test
+    void teamNotesOnlyItsOwnChangesForAGroupThatIsDown() throws Exception {
+        cluster.restartNameServer(0, List.of(SECURED[0], SECURED[3]));
+        secure("a", "b");
+        admin("user create team --save " + directory.resolve("team.json"));
+        admin("acl grant team Get,Create Topic:orders Group:billing");
+        cluster.stopBroker("b");
+
+        await().untilAsserted(() -> cluster.ok("kv put PHAROS_CHANGED_b TOPIC:orders 1" + as("team")));
+        cluster.ok("kv put PHAROS_CHANGED_b GROUP:billing 1" + as("team"));
+        for (String other : List.of(
+                "b TOPIC:billing 1",
+                "b GROUP:orders 1",
+                "b USER:orders 1",
+                "b TOPIC:orders text",
+                "a TOPIC:orders 1",
+                "c TOPIC:orders 1")) {
+            assertThat(cluster.fails("kv put PHAROS_CHANGED_" + other + as("team")))
+                    .contains("User:team has no permission");
+        }
+    }
+
+    @Test
     void addedGroupGetsTheRotatedSecretInsteadOfTheOneInItsFile() throws Exception {
         secure("a");
         privateFile("servers.json", "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"s\"}]}");

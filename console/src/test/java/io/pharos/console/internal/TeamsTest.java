@@ -195,6 +195,18 @@ class TeamsTest {
     }
 
     @Test
+    void deletionOfAGroupIsRefusedAtOnceWithoutTheRightToItsDeadLetters() throws Exception {
+        root.expect(200, "DELETE", "/users/shop/entries", "{'resource':'Topic:%DLQ%shop-*'}");
+        ApiClient shop = login("shop");
+
+        assertThat(shop.expect(403, "DELETE", "/groups/shop-billing", "").toString())
+                .contains("CHECK_GROUP_DELETION", "%DLQ%shop-billing");
+        shop.expect(200, "POST", "/groups", "{'name':'shop-audit'}");
+        shop.expect(200, "DELETE", "/groups/shop-audit", "");
+        login("bank").expect(200, "DELETE", "/groups/bank-billing", "");
+    }
+
+    @Test
     void changeIsPlannedFromWhatConcernsTheTeam() throws Exception {
         BrokerClient shop =
                 new BrokerClient(cluster.admin.actingAs(new Credential("shop", "shop-secret")), broker.ref());

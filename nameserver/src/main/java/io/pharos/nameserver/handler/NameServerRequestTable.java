@@ -171,7 +171,7 @@ public final class NameServerRequestTable {
         PeerHandlers peers = new PeerHandlers(subjects.fellows());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
         WatchHandlers watches = new WatchHandlers(subjects.watch(), health.lacksQuorum(), internals.aliases());
-        return new Changes(internals.operators(), admin)
+        return new Changes(internals.operators(), admin, new NoteTargets(kv, membership))
                 .of(broker, fences, store, settings, membership)
                 .onEventLoop(GetRouteInfo.SPEC, answering(query::route))
                 .onEventLoop(
@@ -215,7 +215,7 @@ public final class NameServerRequestTable {
     }
 
     /** Adds the requests of the operator plane, each with a check of the sender's permission. */
-    private record Changes(OperatorCheck check, Executor admin) {
+    private record Changes(OperatorCheck check, Executor admin, NoteTargets notes) {
         RequestTable.Builder of(
                 BrokerHandlers broker,
                 FenceHandlers fences,
@@ -234,7 +234,7 @@ public final class NameServerRequestTable {
             add(table, SetFence.SPEC, SetFence::brokerName, fences::set);
             add(table, LiftFence.SPEC, LiftFence::brokerName, fences::lift);
             add(table, ChangeBrokerRoster.SPEC, ChangeBrokerRoster::brokerName, answering(membership::change));
-            add(table, PutKvConfig.SPEC, request -> null, answering(store::put));
+            table.on(admin, PutKvConfig.SPEC, check.before(admin, notes::of, answering(store::put)));
             add(table, DeleteKvConfig.SPEC, request -> null, answering(store::delete));
             add(table, UpdateNamesrvConfig.SPEC, request -> null, answering(settings::update));
             return table;

@@ -39,12 +39,12 @@ public final class OperatorCheck {
     /**
      * What a change concerns. If that is not one cluster, every cluster must allow it.
      *
-     * @param deletedTopic needs Delete on that topic instead of Update on the cluster
+     * @param topic needs a right on that topic instead of Update on the cluster
      */
     public record Target(
             @Nullable String cluster,
             @Nullable String broker,
-            @Nullable String deletedTopic) {
+            @Nullable String topic) {
         public static final Target EVERYTHING = new Target(null, null, null);
 
         public static Target ofBroker(@Nullable String name) {
@@ -84,8 +84,7 @@ public final class OperatorCheck {
 
     private CompletableFuture<Void> authorize(Peers brokers, Target target, Exchange exchange) {
         AuthorizeChange authorization = new AuthorizeChange(
-                target.deletedTopic(),
-                new RelayRequest(0, exchange.connection().peer(), List.of(), exchange.command()));
+                target.topic(), new RelayRequest(0, exchange.connection().peer(), List.of(), exchange.command()));
         Collection<List<BrokerData>> clusters = clustersOf(target);
         if (clusters.isEmpty()) {
             throw undecided("no broker is registered");

@@ -23,6 +23,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.view.OwnView;
 import io.pharos.protocol.message.MessageRecord;
@@ -233,6 +234,9 @@ public final class RequestChecks {
             List<Resource> resources = exempt ? List.of() : resourcesOf(request);
             List<Need> needs = needsOf(resources);
             access.require(exchange, descriptor.plane(), needs);
+            if (request instanceof CheckGroupDeletion deletion && !exempt) {
+                checkDeadLetters(deletion.group(), exchange);
+            }
             if (request instanceof HeartBeat) {
                 access.grants.register(access.grant(exchange, needs));
             }
@@ -302,6 +306,14 @@ public final class RequestChecks {
         private boolean isSendBackOfDeleted(long offset) {
             return descriptor.spec().equals(SendBack.SPEC)
                     && store.recordAt(offset).filter(messages::isDeleted).isPresent();
+        }
+    }
+
+    /** A broker without dead letters would accept the deletion, and the catalog would then delete them here too. */
+    private void checkDeadLetters(String group, Exchange exchange) {
+        String topic = Names.DEAD_LETTERS + group;
+        if (store.hasQueue(topic, 0)) {
+            access.require(exchange, Action.DELETE, Resource.topic(topic));
         }
     }
 

@@ -23,6 +23,7 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
@@ -156,6 +157,20 @@ final class UserQueries {
                 sealed && row != null ? transfer.seal(row.user(), cipher) : null);
     }
 
+    private @Nullable Denial deny(AuthorizeChange request, Account account, Connection operator) {
+        String topic = request.topic();
+        if (topic != null && request.signed().command().code() != PutKvConfig.SPEC.code()) {
+            return deny(account, Resource.topic(topic), Set.of(AclAction.DELETE), operator);
+        }
+        boolean notesOwnChange = topic != null
+                && deny(account, Resource.topic(topic), Set.of(AclAction.CREATE, AclAction.DELETE), operator) == null;
+        return notesOwnChange ? null : deny(account, Resource.CLUSTER, Set.of(AclAction.UPDATE), operator);
+    }
+
+    private @Nullable Denial deny(Account account, Resource resource, Set<AclAction> any, Connection operator) {
+        return access.evaluator.deny(account, access.needs.of(List.of(resource), any, any), Plane.OPERATOR, operator);
+    }
+
     /** Report-only mode does not apply, because the name server's own setting asks for the check. */
     private Reply authorize(AuthorizeChange request, Exchange exchange) {
         if (!access.isEnabled()) {
@@ -166,12 +181,7 @@ final class UserQueries {
         Authenticator.Result result =
                 access.authenticator.authenticate(operator, request.signed().command());
         Account account = result.account();
-        Set<AclAction> action = Set.of(request.topic() == null ? AclAction.UPDATE : AclAction.DELETE);
-        Resource resource = request.topic() == null ? Resource.CLUSTER : Resource.topic(request.topic());
-        Denial denial = account == null
-                ? result.denial()
-                : access.evaluator.deny(
-                        account, access.needs.of(List.of(resource), action, action), Plane.OPERATOR, operator);
+        Denial denial = account == null ? result.denial() : deny(request, account, operator);
         if (denial != null) {
             RequestFailed refusal = access.refuse(denial, operator);
             if (refusal.code() != ResponseCode.NO_PERMISSION) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A denial has the field {@code denied=true}, and a broker without access control responds with 14. Only a server's
  * credential may ask.
  *
- * @param topic whose route the operator deletes, which needs Delete on it; null for Update on the cluster
+ * @param topic whose route the operator deletes, which needs Delete on it, or whose change it notes; null for Update on the cluster
  * @param signed the operator's request and address
  */
 public record AuthorizeChange(@Nullable String topic, RelayRequest signed) implements DeclaredRequest {
