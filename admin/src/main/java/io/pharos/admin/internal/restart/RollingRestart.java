@@ -311,17 +311,19 @@ public final class RollingRestart {
     }
 
     private void resumeWrites(Server server, Waiter retries) throws InterruptedException {
-        AtomicBoolean wasFenced = new AtomicBoolean();
+        AtomicBoolean mayLackSlots = new AtomicBoolean();
         retries.until(() -> {
+            // An interrupted restart may have moved the slots without a fence, or have lifted that already.
+            mayLackSlots.set(new StopRules(client, ClusterView.read(client)).needsWritesStopped(server));
             for (FenceAdmin.Fence fence : fencesOn(server)) {
                 if (fence.reason().equals(FENCE_REASON)) {
-                    wasFenced.set(true);
+
                     client.call(fence.nameServer(), new LiftFence(null, server.group(), null, null));
                 }
             }
             return Optional.empty();
         });
-        if (wasFenced.get()) {
+        if (mayLackSlots.get()) {
             moveKeys(retries, moves -> moves.returned(server.group()));
         }
     }
