@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.restart.RollingRestart;
 import io.pharos.admin.internal.restart.Server;
@@ -12,6 +13,8 @@ import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.Message;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
@@ -21,6 +24,7 @@ import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.namesrv.WipeWritePermission;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.suite.internal.Soak;
@@ -35,6 +39,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -169,6 +174,10 @@ class KeyMovesTest {
                         load.useGrpcPort(grpcPorts.get(server.group().equals("broker-a") ? "broker-b" : "broker-a"));
                         cluster.stopBroker(server.group());
                         startBroker(server.group());
+                        if (server.group().equals("broker-b")) {
+                            // As a restart leaves it that was interrupted after its lift.
+                            new FenceAdmin(cluster.newClient()).lift("broker-b", null);
+                        }
                     }
                     return CompletableFuture.completedFuture(null);
                 } catch (Exception failure) {
@@ -248,13 +257,42 @@ class KeyMovesTest {
         await().until(() -> pullAtB("shipping") == 1);
     }
 
+    @Test
+    void slaveWithholdsThePullsOfAGroupThatMayHaveLocks() throws Exception {
+        moveOneKey();
+        cluster.ok("group create shipping");
+        cluster.ok("group create everybody");
+        brokers.values().forEach(broker -> broker.commit("shipping", "orders", 0, 0));
+        int port = TestPorts.reserve();
+        cluster.stopBroker("broker-b");
+        startBroker("broker-b", "haListenPort=" + TestPorts.reserve());
+        cluster.launchBroker(
+                "slave",
+                "brokerName=broker-b",
+                "brokerRole=SLAVE",
+                "brokerId=1",
+                "listenPort=" + port,
+                "haListenPort=" + TestPorts.reserve());
+        BrokerClient slave = BrokerClient.at(cluster.newClient(), "127.0.0.1:" + port);
+        await().ignoreExceptions().until(() -> pullAt(slave, "everybody") == 1);
+        cluster.join(slave, "shipping", "worker", "CLUSTERING", Subscription.toTags("orders", "*", 1));
+        cluster.join(slave, "everybody", "listener", "BROADCASTING", Subscription.toTags("orders", "*", 1));
+
+        assertThat(pullAt(slave, "everybody")).isOne();
+        assertThat(pullAt(slave, "shipping")).isZero();
+
+        brokers.get("broker-a").commit("shipping", "orders", 0, 1);
+        await().until(() -> pullAt(slave, "shipping") == 1);
+    }
+
     private int pullAtB(String group) {
+        return pullAt(brokers.get("broker-b"), group);
+    }
+
+    private static int pullAt(BrokerClient broker, String group) {
         PullMessage pull =
                 new PullMessage(false, group, "orders", 0, 0, 8, PullMessage.SUBSCRIPTION, 0, 0, "*", 0, "TAG", null);
-        return Records.of(brokers.get("broker-b")
-                        .call(pull, ResponseCode.PULL_NOT_FOUND)
-                        .body())
-                .size();
+        return Records.of(broker.call(pull, ResponseCode.PULL_NOT_FOUND).body()).size();
     }
 
     @Test
@@ -294,16 +332,102 @@ class KeyMovesTest {
         assertThat(slots().queues()).containsKeys("broker-a", "broker-b");
     }
 
-    @Test
-    void queuesThatMqadminClosesGiveUpTheirSlots() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void queuesThatMqadminClosesGiveUpTheirSlots(boolean atNameServers) throws Exception {
         start("-q 2");
         cluster.ok("topic rebalance orders");
         assertThat(route().orderTopicConf()).isEqualTo("broker-a:2;broker-b:2");
 
         BrokerClient broker = brokers.get("broker-a");
-        broker.putTopic(broker.topics().get("orders").withPermission(4));
+        if (atNameServers) {
+            broker.client()
+                    .nameServers()
+                    .forEach(address -> broker.client().call(address, new WipeWritePermission("broker-a")));
+        } else {
+            broker.putTopic(broker.topics().get("orders").withPermission(4));
+        }
 
         await().until(() -> !slots().isFixed() && route().orderTopicConf() == null);
+    }
+
+    private void assertSlotsAfter(String command, String expected) {
+        assertThat(cluster.expect(0, command).err()).doesNotContain("overtake");
+        assertThat(slots().routeText()).as(command).isEqualTo(expected);
+    }
+
+    @Test
+    void commandsThatStopWritesMoveOrKeepTheSlots() throws Exception {
+        start("-q 1 --attribute message.type=FIFO");
+        // Orderly consumers that are offline leave no trace.
+        cluster.ok("group delete billing -y");
+        String both = "broker-a:1;broker-b:1";
+        String onlyB = "broker-b:1;broker-b:1";
+
+        assertSlotsAfter("fence set broker-a -y", onlyB);
+        assertSlotsAfter("fence lift broker-a", both);
+        assertSlotsAfter("config set brokerPermission=4 -b broker-a -y", onlyB);
+        assertSlotsAfter("config set brokerPermission=6 -b broker-a -y", both);
+
+        assertSlotsAfter("fence set -t orders -y", both);
+        assertThat(route().orderTopicConf()).isNull();
+        assertSlotsAfter("fence lift -t orders", both);
+
+        assertSlotsAfter("topic update orders --permission r -y", both);
+        assertSlotsAfter("topic update orders --permission rw -b broker-b -y", onlyB);
+    }
+
+    @Test
+    void groupsThatCloseTogetherGetNoSlotsFromEachOther() throws Exception {
+        start("-q 2");
+        startBroker("broker-c");
+        cluster.ok("broker add broker-c");
+        cluster.ok("topic rebalance orders");
+
+        assertSlotsAfter(
+                "topic update orders --permission r -b broker-a -b broker-c -y", "broker-b:2;broker-b:2;broker-b:2");
+    }
+
+    @Test
+    void keysMoveInOrderAtALiftAndWithTheQueuesOfAReadOnlyTopic() throws Exception {
+        start("-q 2 --attribute message.type=FIFO");
+        new FenceAdmin(cluster.newClient()).set("broker-a", null, "older than the topic", null);
+
+        assertSlotsAfter("fence lift broker-a", "broker-b:1;broker-a:1");
+        cluster.ok("topic update orders --permission r -y");
+        assertSlotsAfter("topic update orders --write-queues 1 -y", "broker-a:1;broker-b:1");
+    }
+
+    @Test
+    void groupThatHasYetToStartWaitsInAPlainTopic() throws Exception {
+        start("-q 1");
+        TestCluster.send(brokers.get("broker-a"), "orders", "first");
+
+        cluster.fails("drain broker-a -y --deadline 0s");
+        TestCluster.send(brokers.get("broker-b"), "orders", "second");
+
+        assertThat(popAtB("billing")).isZero();
+    }
+
+    @Test
+    void newMasterExpectsAnOldRouteWhileAnApacheProducerIsConnected() throws Exception {
+        start("-q 1");
+        TestCluster.send(brokers.get("broker-a"), "orders", "first");
+        cluster.stopBroker("broker-a");
+        startBroker("broker-a");
+
+        assertThat(placementsAfterHeartbeat("shop")).isEmpty();
+        assertThat(placementsAfterHeartbeat("CLIENT_INNER_PRODUCER")).isEmpty();
+        assertThat(placementsAfterHeartbeat("shop", "CLIENT_INNER_PRODUCER")).containsExactly(GetSlots.Placement.ROUTE);
+    }
+
+    private List<GetSlots.Placement> placementsAfterHeartbeat(String... producerGroups) {
+        BrokerClient broker = brokers.get("broker-a");
+        broker.call(HeartBeat.of(
+                new HeartBeatBody("client", new TreeSet<>(List.of(producerGroups)), new TreeMap<>(), 0, false)));
+        return broker.read(new GetSlots("orders"), GetSlots::decodeStatus)
+                .get(0)
+                .producers();
     }
 
     @Test

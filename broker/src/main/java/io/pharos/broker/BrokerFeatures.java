@@ -169,7 +169,8 @@ final class BrokerFeatures {
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
         var queues = new GroupQueues(store, state.letters.dropped());
         var lanes = new LaneQueues(queues, storage, state.groups, clients.locks()::isAnyHeld);
-        var ordered = new OrderedQueues(lanes, context, state.groups, clients.locks(), clients.lostLocks());
+        var ordered = new OrderedQueues(
+                lanes, context, state.groups, clients.locks(), clients.lostLocks(), clients.registry(), storage.role());
         LongPolls polls = features.add(new QueuesFeature(context, ordered)).polls();
         features.add(new PauseFeature(state.groups, storage.state()));
         var pull = features.add(new PullFeature(

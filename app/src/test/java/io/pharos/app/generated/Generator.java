@@ -104,6 +104,7 @@ final class Generator {
                         case 4 -> List.of(new MachineSteps.Restart(broker, dice.flip()));
                         case 5 -> List.of(dice.flip() ? new MoveSteps.SendKeys() : new MoveSteps.FinishAll());
                         case 6, 7 -> List.of(new MoveSteps.Finish(dice.flip()));
+                        case 8 -> List.of(new MoveSteps.SendWhileStopped(broker, dice.flip()));
                         default -> List.of(new MoveSteps.Receive(broker, dice.oneOf(1, 4, 32)));
                     });
         }

@@ -130,7 +130,7 @@ final class SendTargets {
     Keyed ofKey(String key, IncomingMessage message, Candidates candidates) {
         List<QueueData> routed = layout(message, candidates);
         Slots slots = layouts.get(candidates.topic).slots();
-        List<QueueData> queues = slots.isFixed()
+        List<QueueData> queues = slots.isFixed() && !(routed.isEmpty() && isReadOnly(candidates))
                 ? slots.runs().stream()
                         .map(run -> new QueueData(run.broker(), 0, run.count(), Permission.WRITE, 0))
                         .toList()
@@ -146,6 +146,14 @@ final class SendTargets {
                                 ? Math.abs(key.hashCode() % count)
                                 : Hashing.consistentHash(key.hashCode(), count)),
                 slots);
+    }
+
+    /** Whether the route stops the writes to the whole topic, as after its fence. */
+    private static boolean isReadOnly(Candidates candidates) {
+        return candidates
+                .route
+                .filter(route -> route.queues().stream().allMatch(queues -> KeyLayout.writable(queues) == 0))
+                .isPresent();
     }
 
     /** See {@link KeyLayout#follow}. */

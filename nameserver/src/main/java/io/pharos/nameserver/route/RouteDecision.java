@@ -98,7 +98,9 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
                 }
             }
         }
-        return new TopicRoute(brokers, queues, filters, topic.orderConf(), mappings(), reservedQueues);
+        // Apache RocketMQ's producers ignore the permissions of a route that lists its queues in order.
+        String orderConf = topic.fence().everywhere() ? null : topic.orderConf();
+        return new TopicRoute(brokers, queues, filters, orderConf, mappings(), reservedQueues);
     }
 
     private @Nullable Map<String, QueueMapping> mappings() {

@@ -76,12 +76,7 @@ public final class FenceAdmin {
     public List<Outcome> set(
             @Nullable String broker, @Nullable String topic, String reason, @Nullable Duration lifetime) {
         checkTarget(broker, topic);
-        String problem = reason.isBlank()
-                ? "the reason must not be empty"
-                : Decision.textProblem("reason", reason, Decision.MAX_REASON);
-        if (problem != null) {
-            throw AdminException.invalid(problem);
-        }
+        checkReason(reason);
         String name = broker == null ? null : nameOf(broker);
         Long expires = lifetime == null ? null : client.clock().wallMillis() + lifetime.toMillis();
         return ChangeExecutor.run(ChangePlan.onNameServers(
@@ -161,6 +156,16 @@ public final class FenceAdmin {
         return fencesOf(address)
                 .map(fences -> fences.stream().anyMatch(fence -> fence.isOn(broker, topic)))
                 .orElse(true);
+    }
+
+    /** Rejects a reason that no name server would store. */
+    public static void checkReason(String reason) {
+        String problem = reason.isBlank()
+                ? "the reason must not be empty"
+                : Decision.textProblem("reason", reason, Decision.MAX_REASON);
+        if (problem != null) {
+            throw AdminException.invalid(problem);
+        }
     }
 
     /** Rejects a target that names neither a broker nor a valid topic. */

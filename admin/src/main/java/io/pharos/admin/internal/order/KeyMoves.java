@@ -59,8 +59,14 @@ public final class KeyMoves {
     }
 
     private List<String> topics(@Nullable String topic, Predicate<GetSlots.Status> selected) {
-        return read(client, topic).values().stream()
+        return select(read(client, topic), topic, selected);
+    }
+
+    private static List<String> select(
+            Map<BrokerClient, List<GetSlots.Status>> all, @Nullable String only, Predicate<GetSlots.Status> selected) {
+        return all.values().stream()
                 .flatMap(List::stream)
+                .filter(status -> only == null || only.equals(status.topic()))
                 .filter(selected)
                 .map(GetSlots.Status::topic)
                 .distinct()
@@ -128,9 +134,13 @@ public final class KeyMoves {
             step.run();
         } catch (TopicSlots.OrderUnavailable failure) {
             topic.unfix();
-            client.warn("the keys of topic " + topic.name()
-                    + " move without order, so newer messages can overtake older ones: " + failure.getMessage());
+            warnOfDisorder(topic.name(), failure.getMessage());
         }
+    }
+
+    private void warnOfDisorder(String topic, @Nullable String reason) {
+        client.warn("the keys of topic " + topic + " move without order, so newer messages can overtake older ones: "
+                + reason);
     }
 
     /** Runs a step that follows a command's change. If it fails, the keys stay where they are. */
@@ -166,6 +176,78 @@ public final class KeyMoves {
         return unordered;
     }
 
+    /**
+     * Runs a change that stops the writes to some broker groups, for one topic or for null for all, and moves their keys away. The
+     * change is made even if that fails, and does not wait for the keys of a group that is down.
+     */
+    <T> T stopping(Set<String> brokers, @Nullable String only, Supplier<T> change) {
+        Map<BrokerClient, List<GetSlots.Status>> all = readIfPossible();
+        boolean areRunning =
+                all.keySet().stream().map(BrokerClient::name).toList().containsAll(brokers);
+        List<String> ordered = select(all, only, KeyMoves::needsOrder);
+        if (areRunning) {
+            ordered.forEach(name -> orWarn(name, topic -> {
+                if (topic.needsMoveFrom(brokers) && fixOrWarn(topic, isInUse(all))) {
+                    topic.leave(brokers);
+                }
+            }));
+            return change.get();
+        }
+        T result = change.get();
+        for (String name : select(all, only, status -> status.slots().isFixed())) {
+            afterChange(name, topic -> {
+                if (topic.needsMoveFrom(brokers)) {
+                    warnOfDisorder(name, String.join(", ", brokers) + " does not respond");
+                    for (String broker : brokers) {
+                        topic.release(broker);
+                        topic.leave(broker, true);
+                    }
+                }
+            });
+        }
+        return result;
+    }
+
+    private boolean fixOrWarn(TopicSlots topic, boolean mayUseSlots) {
+        boolean isFixed = mayUseSlots && topic.fix(Set.of());
+        if (!isFixed) {
+            warnOfDisorder(topic.name(), LIMITS);
+        }
+        return isFixed;
+    }
+
+    private void orWarn(String name, Consumer<TopicSlots> step) {
+        try {
+            step.accept(new TopicSlots(client, name, findings));
+        } catch (AdminException | TopicSlots.OrderUnavailable failure) {
+            // A group that accepts no writes ends the slots by itself.
+            warnOfDisorder(name, failure.getMessage());
+        }
+    }
+
+    /** Runs the change that undoes one of {@link #stopping}, and then returns the keys. */
+    <T> T resuming(Set<String> brokers, @Nullable String only, Supplier<T> change) {
+        Map<BrokerClient, List<GetSlots.Status>> all = readIfPossible();
+        List<String> fixed = new ArrayList<>();
+        for (String name : select(all, only, KeyMoves::needsOrder)) {
+            orWarn(name, topic -> {
+                if (topic.slots().isFixed() || (topic.needsMoveTo(brokers) && fixOrWarn(topic, isInUse(all)))) {
+                    fixed.add(name);
+                }
+            });
+        }
+        return thenFollow(fixed, brokers, change);
+    }
+
+    /** A fence needs only the name servers. */
+    private Map<BrokerClient, List<GetSlots.Status>> readIfPossible() {
+        try {
+            return read(client, null);
+        } catch (AdminException noBroker) {
+            return Map.of();
+        }
+    }
+
     /** Gives a broker group its slots back, once it accepts writes again. */
     public void returned(String broker) {
         announceMovesAt(broker);
@@ -180,7 +262,11 @@ public final class KeyMoves {
 
     /** Whether any topic has had slots, so that a move raises no feature level that is not in use already. */
     public boolean isInUse() {
-        return !topics(null, status -> status.slots().version() > 0).isEmpty();
+        return isInUse(read(client, null));
+    }
+
+    private static boolean isInUse(Map<BrokerClient, List<GetSlots.Status>> all) {
+        return !select(all, null, status -> status.slots().version() > 0).isEmpty();
     }
 
     /** A broker group is drained or lost, so no consumer waits for its messages any longer. */
@@ -218,6 +304,10 @@ public final class KeyMoves {
 
     /** One broker group's part of the argument of {@link #resizing}. {@code before} is null if it lacks the topic. */
     public static Map<String, Integer> changedQueues(String broker, @Nullable TopicConfig before, TopicConfig after) {
+        if (before != null && writable(before) == 0 && after.writeQueues() < before.writeQueues()) {
+            // The queues of a read-only topic can have slots too.
+            return Map.of(broker, after.writeQueues());
+        }
         return writable(before) == writable(after) ? Map.of() : Map.of(broker, writable(after));
     }
 
@@ -232,6 +322,7 @@ public final class KeyMoves {
 
     private <T> T around(List<String> topics, Set<String> brokers, Map<String, Integer> queues, Supplier<T> change) {
         List<String> fixed = new ArrayList<>();
+
         for (String name : topics) {
             if (topics(name, KeyMoves::needsOrder).isEmpty()) {
                 announceMoves(List.of(name), brokers, topic -> true);
@@ -245,10 +336,22 @@ public final class KeyMoves {
                 }
             });
         }
+        return thenFollow(fixed, brokers, change);
+    }
+
+    /** A topic that was read-only everywhere still has slots on the groups that the change leaves so. */
+    private <T> T thenFollow(List<String> fixed, Set<String> brokers, Supplier<T> change) {
+        List<String> closed = fixed.stream()
+                .filter(name ->
+                        new TopicSlots(client, name, findings).routedQueues().isEmpty())
+                .toList();
         T result = change.get();
         fixed.forEach(name -> afterChange(name, topic -> {
             if (topic.slots().isFixed()) {
                 topic.useRoutedQueues(brokers);
+                if (closed.contains(name)) {
+                    topic.leaveReadOnly();
+                }
             }
         }));
         return result;
@@ -273,7 +376,7 @@ public final class KeyMoves {
     public Outcome rebalance(String name) {
         TopicSlots topic = new TopicSlots(client, name, findings);
         try {
-            if (!topic.canKeepOrder(Set.of()) || !topic.fix(Set.of())) {
+            if (topic.routedQueues().isEmpty() || !topic.canKeepOrder(Set.of()) || !topic.fix(Set.of())) {
                 throw AdminException.rejected(
                         "the keys of topic " + name
                                 + " cannot move in order; it needs a writable queue, Pharos 1.3 on all its brokers, and no entry in ORDER_TOPIC_CONFIG");

@@ -137,11 +137,32 @@ final class TopicSlots {
         return new KeyLayout().update(route, 0);
     }
 
+    /** The same, but a topic that is read-only everywhere keeps the queues of its slots. */
+    private Map<String, Integer> usableQueues() {
+        return routedQueues().isEmpty() ? new TreeMap<>(slots().queues()) : routedQueues();
+    }
+
+    /** Whether keys must move when the writes to some groups stop. */
+    boolean needsMoveFrom(Set<String> brokers) {
+        Set<String> others = new HashSet<>(routedQueues().keySet());
+        others.retainAll(running());
+        others.removeAll(brokers);
+        return !others.isEmpty()
+                && !Collections.disjoint(brokers, (slots().isFixed() ? slots().queues() : routedQueues()).keySet());
+    }
+
+    /** Whether keys may move when the writes to some groups resume. */
+    boolean needsMoveTo(Set<String> brokers) {
+        Map<String, Integer> routed = routedQueues();
+        return !routed.isEmpty()
+                && running().stream().anyMatch(broker -> brokers.contains(broker) && !routed.containsKey(broker));
+    }
+
     /** Whether all brokers that have keys or are to get some know slots, and no operator lists the queues in {@code ORDER_TOPIC_CONFIG}. */
     boolean canKeepOrder(Set<String> joining) {
-        Set<String> names = new HashSet<>(routedQueues().keySet());
+        Set<String> names = new HashSet<>(usableQueues().keySet());
         names.addAll(joining);
-        return !routedQueues().isEmpty()
+        return !usableQueues().isEmpty()
                 && serveGrpcAlike(names)
                 && Collections.disjoint(unable, names)
                 && (slots().version() > 0 || route.orderTopicConf() == null)
@@ -208,12 +229,30 @@ final class TopicSlots {
 
     /** Moves a group's slots to the other writable ones. */
     void leave(String broker, boolean isLost) {
+        leave(broker, Set.of(broker), isLost);
+    }
+
+    /** The same for several running groups, of which none gets the slots of another. */
+    void leave(Set<String> leaving) {
+        leaving.forEach(broker -> leave(broker, leaving, false));
+    }
+
+    /** Moves the slots of the running groups that accept no writes, if another one does. */
+    void leaveReadOnly() {
+        Set<String> readOnly = new TreeSet<>(running());
+        readOnly.removeAll(routedQueues().keySet());
+        if (needsMoveFrom(readOnly)) {
+            leave(readOnly);
+        }
+    }
+
+    private void leave(String broker, Set<String> leaving, boolean isLost) {
         if (!slots().queues().containsKey(broker)) {
             return;
         }
-        Map<String, Integer> heirs = routedQueues();
+        Map<String, Integer> heirs = usableQueues();
         heirs.keySet().retainAll(running());
-        heirs.remove(broker);
+        heirs.keySet().removeAll(leaving);
         if (heirs.isEmpty()) {
             unfix();
             return;
@@ -262,11 +301,11 @@ final class TopicSlots {
     void shrinkTo(Map<String, Integer> counts) {
         long before = slots().version();
         boolean staysWritable = routedQueues().keySet().stream().anyMatch(broker -> counts.getOrDefault(broker, 1) > 0);
-        counts.forEach((broker, count) -> {
-            if (count == 0 && staysWritable) {
-                leave(broker, false);
-            }
-        });
+        if (staysWritable) {
+            leave(counts.keySet().stream()
+                    .filter(broker -> counts.getOrDefault(broker, 0) == 0)
+                    .collect(Collectors.toSet()));
+        }
         Map<String, Integer> kept = new TreeMap<>(slots().queues());
         kept.replaceAll((broker, count) ->
                 counts.getOrDefault(broker, 0) == 0 ? count : Math.min(count, counts.getOrDefault(broker, 0)));

@@ -3,6 +3,7 @@ package io.pharos.app.internal.cluster;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -86,7 +87,9 @@ public final class ConfigCommand extends CommandGroup {
             confirm("set " + changes + " on "
                     + current.value().stream().map(KeyValues::server).toList());
             return output().outcomes(
-                            nameServers ? configs.setOnNameServers(changes) : configs.setOnBrokers(scope, changes));
+                            nameServers
+                                    ? configs.setOnNameServers(changes)
+                                    : new OrderedStops(admin()).setOnBrokers(scope, changes));
         }
     }
 }

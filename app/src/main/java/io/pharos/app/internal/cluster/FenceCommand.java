@@ -3,6 +3,7 @@ package io.pharos.app.internal.cluster;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.cli.DestructiveCommand;
@@ -52,7 +53,7 @@ public final class FenceCommand extends CommandGroup {
             FenceAdmin.checkTarget(target.broker, target.topic);
             confirm("stop writes to " + requireNonNullElse(target.topic, "all topics") + " on "
                     + requireNonNullElse(target.broker, "all brokers"));
-            return output().outcomes(new FenceAdmin(admin()).set(target.broker, target.topic, reason, lifetime));
+            return output().outcomes(new OrderedStops(admin()).setFence(target.broker, target.topic, reason, lifetime));
         }
     }
 
@@ -63,7 +64,7 @@ public final class FenceCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            return output().outcomes(new FenceAdmin(admin()).lift(target.broker, target.topic));
+            return output().outcomes(new OrderedStops(admin()).liftFence(target.broker, target.topic));
         }
     }
 

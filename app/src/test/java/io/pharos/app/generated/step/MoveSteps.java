@@ -13,6 +13,7 @@ import io.pharos.admin.internal.drain.Undrain;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.order.KeyMoves;
+import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.app.generated.client.KeyedApplication;
@@ -206,6 +207,34 @@ public final class MoveSteps {
                     () -> drain.step().blockers().stream()
                             .noneMatch(blocker -> blocker.kind() == Blocker.Kind.WRITABLE));
             world.moves.drained.add(broker);
+        }
+    }
+
+    /** {@code pharos fence set} or {@code pharos config set brokerPermission=4}, some sends, and the way back. */
+    public record SendWhileStopped(String broker, boolean byFence) implements Step {
+        @Override
+        public String sentence() {
+            return "Send a message of each key while " + broker + (byFence ? " is fenced" : " is read-only");
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return new ToggleDrain(broker).isPossible(world) && !world.moves.drained.contains(broker);
+        }
+
+        @Override
+        public void run(World world) {
+            OrderedStops stops = new OrderedStops(world.admin());
+            Scope scope = new Scope(null, List.of(broker));
+            World.succeed(
+                    byFence
+                            ? stops.setFence(broker, null, "test", null)
+                            : stops.setOnBrokers(scope, Map.of("brokerPermission", "4")));
+            new SendKeys().run(world);
+            World.succeed(
+                    byFence
+                            ? stops.liftFence(broker, null)
+                            : stops.setOnBrokers(scope, Map.of("brokerPermission", "6")));
         }
     }
 

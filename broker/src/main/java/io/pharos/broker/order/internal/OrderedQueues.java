@@ -1,5 +1,7 @@
 package io.pharos.broker.order.internal;
 
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.QueueLocks;
 import io.pharos.broker.client.internal.LostLocks;
 import io.pharos.broker.config.BrokerKeys;
@@ -10,6 +12,7 @@ import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.QueueSource;
 import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.broker.queue.internal.WaitingQueues;
+import io.pharos.broker.role.internal.Role;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageRecord;
@@ -29,16 +32,26 @@ public final class OrderedQueues extends WaitingQueues {
     private final Groups groups;
     private final QueueLocks locks;
     private final LostLocks lostLocks;
+    private final Clients clients;
+    private final Role role;
 
     /** The topics that a pop has asked for in order. */
     private final Set<String> poppedInOrder = ConcurrentHashMap.newKeySet();
 
     public OrderedQueues(
-            QueueSource stored, FeatureContext context, Groups groups, QueueLocks locks, LostLocks lostLocks) {
+            QueueSource stored,
+            FeatureContext context,
+            Groups groups,
+            QueueLocks locks,
+            LostLocks lostLocks,
+            Clients clients,
+            Role role) {
         super(stored);
         this.groups = groups;
         this.locks = locks;
         this.lostLocks = lostLocks;
+        this.clients = clients;
+        this.role = role;
         barriers = new Barriers(table, context.config().get().get(BrokerKeys.BROKER_NAME), context.clock());
     }
 
@@ -61,6 +74,19 @@ public final class OrderedQueues extends WaitingQueues {
 
     boolean locksQueues(String group) {
         return locks.isAnyHeld(group);
+    }
+
+    /** A slave does not know the master's locks. A group without any waits only until it has finished the old queue. */
+    private boolean mayLockAtMaster(String name) {
+        ConsumerGroup group = role.isMaster() ? null : clients.group(name);
+        return group != null
+                && group.members().stream()
+                        .anyMatch(member -> member.membership().isPushed()
+                                && !member.membership().isBroadcasting());
+    }
+
+    Clients clients() {
+        return clients;
     }
 
     private boolean hasOrderPerKey(String group) {
@@ -109,7 +135,7 @@ public final class OrderedQueues extends WaitingQueues {
         if (group == null
                 || table.of(read.topic()).isEmpty()
                 || read.offset() < result.min()
-                || !(read.ordered() || locksQueues(group) || lostLocks.mayBeTrusted(group))) {
+                || !(read.ordered() || locksQueues(group) || lostLocks.mayBeTrusted(group) || mayLockAtMaster(group))) {
             return null;
         }
         long limit = barriers.limit(new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());

@@ -13,12 +13,14 @@ import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,26 +28,52 @@ import org.jspecify.annotations.Nullable;
 
 /** Which topics are read in order, and how far their groups are. Thread-safe; may read from disk. */
 public record OrderedReaders(OrderedQueues queues, Topics topics, Groups groups, Offsets offsets, GroupLag lag) {
-    /** A group with order that has yet to start may read any topic that is marked as ordered. Lite topics always have order. */
-    Set<String> topicsReadInOrder() {
+    /**
+     * A group with order that has yet to start may read any topic that is marked as ordered, gets keys, or has messages and no group.
+     * Orderly consumers that are offline are unknown, so a marked topic also counts if slots raise no feature level. Lite topics always have order.
+     *
+     * @param only the one topic that the caller needs, or null
+     */
+    Set<String> topicsReadInOrder(@Nullable String only, Predicate<String> getsKeys) {
         Set<String> found = new TreeSet<>(queues.poppedInOrder());
         List<Set<String>> byGroup = groups.all().values().stream()
                 .filter(queues::asksForOrder)
                 .map(group -> lag.topicsOf(group.name()))
                 .toList();
         byGroup.forEach(found::addAll);
-        if (byGroup.stream().anyMatch(Set::isEmpty)) {
-            topics.all().values().stream()
-                    .filter(topic ->
-                            topic.order() || "FIFO".equals(topic.attributes().get("message.type")))
-                    .forEach(topic -> found.add(topic.name()));
-        }
+        boolean hasNewGroup = byGroup.stream().anyMatch(Set::isEmpty);
+        topics.all().forEach((name, topic) -> {
+            boolean isMarked = topic.order() || "FIFO".equals(topic.attributes().get("message.type"));
+            if (hasNewGroup
+                    ? isMarked || getsKeys.test(name) || ((only == null || only.equals(name)) && isUnread(name))
+                    : isMarked && !queues.table().of(name).isEmpty()) {
+                found.add(name);
+            }
+        });
         topics.all().values().stream().filter(LiteTopics::isParent).forEach(topic -> found.add(topic.name()));
         found.removeIf(name -> name.startsWith(Names.RETRY)
                 || name.startsWith(Names.DEAD_LETTERS)
                 || topics.isSystem(name)
                 || !placesByKey(topics.find(name)));
         return found;
+    }
+
+    private boolean isUnread(String topic) {
+        return !topics.isSystem(topic) && offsets.groupsOf(topic).isEmpty() && hasHadMessages(topic);
+    }
+
+    boolean hasHadMessages(String name) {
+        TopicConfig topic = topics.find(name);
+        try {
+            for (int id = 0; topic != null && id < topic.writeQueues(); id++) {
+                if (queues.maxOffset(name, id) > 0) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException unreadable) {
+            return true;
+        }
     }
 
     private static boolean placesByKey(@Nullable TopicConfig topic) {

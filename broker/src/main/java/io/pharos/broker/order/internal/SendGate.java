@@ -119,6 +119,10 @@ public final class SendGate {
         return own == null ? Set.of() : own.producers;
     }
 
+    boolean getsKeys(String topic) {
+        return producersOf(topic).stream().anyMatch(placement -> placement != GetSlots.Placement.ROUTE);
+    }
+
     public void forgetDeletedTopics() {
         traffic.keySet().removeIf(topicExists.negate());
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.role.internal.MasterService;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.SlotMove;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,12 @@ public final class SlotExchange {
     /** How soon a broker or a name server that was away learns the slots. */
     private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 
+    /** How long a read-only group keeps its slots, so that a command can make the other groups read-only too. */
+    private static final Duration CLOSING_TIME = Duration.ofSeconds(3);
+
+    /** The same after all groups were read-only, so that a command can open this one too, or move its slots. */
+    private static final Duration OPENING_TIME = Duration.ofMinutes(1);
+
     private final FeatureContext context;
     private final CutLog log;
     private final SendGate gate;
@@ -46,6 +54,7 @@ public final class SlotExchange {
     private final CutTable table;
     private final Barriers barriers;
     private final NameBarriers names;
+    private final IdleProducers idleProducers;
     private final Map<String, Rounds> rounds = new ConcurrentHashMap<>();
 
     private static final class Rounds {
@@ -55,6 +64,9 @@ public final class SlotExchange {
         volatile Map<String, SlotPeers.Response> peers = Map.of();
         volatile long publishedNanos;
         volatile long publishedVersion;
+
+        /** When the slots end; null unless this group has some, and accepts no writes. */
+        volatile @Nullable Long closingNanos;
     }
 
     public SlotExchange(
@@ -66,6 +78,7 @@ public final class SlotExchange {
             NameBarriers names,
             Executor worker) {
         this.names = names;
+        idleProducers = new IdleProducers(context, readers);
         table = readers.queues().table();
         barriers = readers.queues().barriers();
         this.context = context;
@@ -74,6 +87,10 @@ public final class SlotExchange {
         this.peers = peers;
         this.readers = readers;
         this.worker = worker;
+    }
+
+    public MasterService masterService() {
+        return idleProducers;
     }
 
     /** Starts the rounds that are due. Never blocks. */
@@ -103,6 +120,7 @@ public final class SlotExchange {
                 || cut.version() != own.publishedVersion
                 || haveRoutesExpired(cut, own)
                 || lacksQueues(topic, cut)
+                || (own.closingNanos == null ? isReadOnly(topic, cut) : hasClosed(own))
                 || (cut.move().to().isFixed()
                         && context.clock().monotonicNanos() - own.lastNanos > IDLE_PERIOD.toNanos());
     }
@@ -114,15 +132,40 @@ public final class SlotExchange {
                         >= TimeUnit.SECONDS.toNanos(context.config().get().get(BrokerKeys.PERMISSION_GRACE_SECONDS));
     }
 
-    /** Whether a tool that knows no slots, such as mqadmin, has closed or removed queues that have some, or the group was renamed. */
+    /** Whether a tool that knows no slots, such as mqadmin, has removed queues that have some, or the group was renamed. */
     private boolean lacksQueues(String topic, Cut cut) {
         TopicConfig config = readers.topics().find(topic);
         int used = cut.move().to().queuesUsedOn(cut.broker());
+        return config != null && used > 0 && (!cut.broker().equals(peers.ownName()) || config.writeQueues() < used);
+    }
+
+    /** Whether this group has slots, and no write permission. */
+    private boolean isReadOnly(String topic, Cut cut) {
+        TopicConfig config = readers.topics().find(topic);
         return config != null
-                && used > 0
-                && (!cut.broker().equals(peers.ownName())
-                        || config.writeQueues() < used
-                        || (config.permission() & context.config().permission().announced() & Permission.WRITE) == 0);
+                && hasSlots(cut)
+                && (config.permission() & context.config().permission().announced() & Permission.WRITE) == 0;
+    }
+
+    private static boolean hasSlots(Cut cut) {
+        return cut.move().to().queuesUsedOn(cut.broker()) > 0;
+    }
+
+    /** Pharos's commands move slots before they stop writes. After other tools, the slots end, so that sends reach the writable groups. */
+    private void updateClosing(Rounds own, boolean isStopped, Collection<SlotPeers.Response> responses) {
+        long now = context.clock().monotonicNanos();
+        if (!isStopped) {
+            own.closingNanos = null;
+        } else if (responses.stream().noneMatch(SlotPeers.Response::isWritable)) {
+            own.closingNanos = now + OPENING_TIME.toNanos();
+        } else if (own.closingNanos == null) {
+            own.closingNanos = now + CLOSING_TIME.toNanos();
+        }
+    }
+
+    private boolean hasClosed(Rounds own) {
+        Long closing = own.closingNanos;
+        return closing != null && context.clock().monotonicNanos() - closing >= 0;
     }
 
     private void start(String topic, Rounds own, Set<String> groups) {
@@ -136,7 +179,10 @@ public final class SlotExchange {
                             own.peers = Map.copyOf(responses);
                             openBarriers(topic, groups, responses);
                             return log.isMaster()
-                                    ? advance(topic, own, responses.values())
+                                    ? isFenced(topic)
+                                            .thenComposeAsync(
+                                                    isFenced -> advance(topic, own, responses.values(), isFenced),
+                                                    worker)
                                     : CompletableFuture.<Void>completedFuture(null);
                         },
                         worker)
@@ -150,6 +196,10 @@ public final class SlotExchange {
                 });
     }
 
+    private CompletableFuture<Boolean> isFenced(String topic) {
+        return hasSlots(table.latest(topic)) ? peers.isFenced(topic) : CompletableFuture.completedFuture(false);
+    }
+
     private void openBarriers(String topic, Set<String> groups, Map<String, SlotPeers.Response> responses) {
         for (ExchangeSlots.Progress local : readers.answer(topic, groups).progress()) {
             Map<String, List<Long>> stages = new HashMap<>(Map.of(peers.ownName(), local.stages()));
@@ -160,7 +210,8 @@ public final class SlotExchange {
         }
     }
 
-    private CompletableFuture<Void> advance(String topic, Rounds own, Collection<SlotPeers.Response> responses) {
+    private CompletableFuture<Void> advance(
+            String topic, Rounds own, Collection<SlotPeers.Response> responses, boolean isFenced) {
         boolean hasTopic = readers.topics().find(topic) != null;
         responses.stream()
                 .filter(response ->
@@ -168,7 +219,8 @@ public final class SlotExchange {
                 .forEach(response -> log.adopt(topic, response.answer().move()));
         Cut cut = table.latest(topic);
         Slots slots = cut.move().to();
-        if (lacksQueues(topic, cut)) {
+        updateClosing(own, (isFenced && hasSlots(cut)) || isReadOnly(topic, cut), responses);
+        if (lacksQueues(topic, cut) || hasClosed(own)) {
             LOG.warn("queues with slots were closed, so keys follow the route without order topic=[{}]", topic);
             log.adopt(
                     topic,
@@ -239,7 +291,7 @@ public final class SlotExchange {
 
     /** Handles a tool's request. */
     public List<GetSlots.Status> report(GetSlots request) {
-        Set<String> ordered = readers.topicsReadInOrder();
+        Set<String> ordered = readers.topicsReadInOrder(request.topic(), gate::getsKeys);
         String named = request.topic();
         if (named != null) {
             // A tool that prepares a move needs to know the present peers.
@@ -265,7 +317,7 @@ public final class SlotExchange {
             // All producers place a name alike.
             producers.remove(GetSlots.Placement.JUMP_HASH);
         }
-        if (cut.move().waitsForRoutes()) {
+        if (cut.move().waitsForRoutes() || idleProducers.mayExist(topic)) {
             producers.add(GetSlots.Placement.ROUTE);
         }
         return new GetSlots.Status(

@@ -1,6 +1,9 @@
 package io.pharos.broker.order.internal;
 
 import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.ListFences;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -14,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -73,6 +77,26 @@ public record SlotPeers(ClusterClient cluster, String ownName) {
     private static boolean isWritable(TopicRoute route, String broker) {
         return route.queues().stream()
                 .anyMatch(queues -> queues.brokerName().equals(broker) && KeyLayout.writable(queues) > 0);
+    }
+
+    /** Whether this group is fenced for a topic on each name server that responds. A route alone does not tell that from a full disk. */
+    CompletableFuture<Boolean> isFenced(String topic) {
+        Set<Boolean> responses = ConcurrentHashMap.newKeySet();
+        return cluster.cachedRoute(topic)
+                .thenCompose(route ->
+                        CompletableFuture.allOf(route.filter(known -> !isWritable(known, ownName)).stream()
+                                .flatMap(readOnly -> cluster.nameServers().stream())
+                                .map(address -> call(address, new ListFences())
+                                        .thenAccept(body -> responses.add(hasFence(body, topic))))
+                                .toArray(CompletableFuture<?>[]::new)))
+                .handle((done, failure) -> responses.equals(Set.of(true)));
+    }
+
+    private boolean hasFence(ByteBuffer fences, String topic) {
+        return DecisionList.decode(fences).decisions().stream()
+                .map(Decision::key)
+                .anyMatch(key -> key.brokerName().equals(ownName)
+                        && (key.isBroker() || key.topic().equals(topic)));
     }
 
     /** Completes when each name server has responded or failed. */

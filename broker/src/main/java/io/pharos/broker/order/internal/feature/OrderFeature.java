@@ -78,6 +78,7 @@ public final class OrderFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(readers.queues().table());
+        broker.masterService(exchange.masterService());
         broker.extend(NameOrder.class, names);
         broker.extend(EarlierSends.class, ids);
         broker.requests(RequestDescriptor.replica(GetLiteBacklog.SPEC, Action.GET))

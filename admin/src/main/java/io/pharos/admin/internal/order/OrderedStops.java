@@ -1,0 +1,58 @@
+package io.pharos.admin.internal.order;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
+import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Stops and resumes writes by a fence or by {@code brokerPermission}, and moves the keys with them. Not thread-safe. */
+public record OrderedStops(AdminClient client) {
+    /** See {@link FenceAdmin#set}. */
+    public List<Outcome> setFence(
+            @Nullable String broker, @Nullable String topic, String reason, @Nullable Duration lifetime) {
+        FenceAdmin.checkReason(reason);
+        Supplier<List<Outcome>> change = () -> new FenceAdmin(client).set(broker, topic, reason, lifetime);
+        return broker == null
+                ? change.get()
+                : new KeyMoves(client)
+                        .stopping(Set.of(Survey.one(client, broker).name()), topic, change);
+    }
+
+    /** See {@link FenceAdmin#lift}. */
+    public List<Outcome> liftFence(@Nullable String broker, @Nullable String topic) {
+        FenceAdmin.checkTarget(broker, topic);
+        return new KeyMoves(client)
+                .resuming(
+                        broker == null ? Set.of() : Set.of(broker),
+                        topic,
+                        () -> new FenceAdmin(client).lift(broker, topic));
+    }
+
+    /** See {@link ConfigAdmin#setOnBrokers}. */
+    public List<Outcome> setOnBrokers(Scope scope, Map<String, String> changes) {
+        Supplier<List<Outcome>> change = () -> new ConfigAdmin(client).setOnBrokers(scope, changes);
+        String permission =
+                changes.getOrDefault(BrokerClient.PERMISSION_KEY, "").strip();
+        if (!permission.matches("[0-7]")) {
+            return change.get();
+        }
+        Survey<String> selected = Survey.of(client, scope, BrokerClient::name);
+        selected.requireOneCluster();
+        Set<String> names = new TreeSet<>(selected.value().values());
+        KeyMoves moves = new KeyMoves(client);
+        return Permissions.canWrite(Integer.parseInt(permission))
+                ? moves.resuming(names, null, change)
+                : moves.stopping(names, null, change);
+    }
+}
