@@ -14,12 +14,16 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.pharos.admin.internal.cluster.ChangeExecutor;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Step;
+import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.rpc.Poller;
 import io.pharos.broker.filter.internal.SqlLexer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -145,6 +149,16 @@ class ArchitectureTest {
                         "Members",
                         "MirrorSearch",
                         "RestoreGuards");
+    }
+
+    @Test
+    void everyToolMovesKeysBeforeItChangesABrokersPermission() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(OrderedStops.class)
+                .should()
+                .callMethod(ConfigAdmin.class, "setOnBrokers", Scope.class, Map.class)
+                .check(CLASSES);
     }
 
     @Test

@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.javalin.http.HandlerType;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainPlan;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.console.internal.http.ApiException;
@@ -73,7 +73,7 @@ final class BrokerApi {
         }
         Scope scope = new Scope(null, List.of(input.path("broker")));
         return ApiException.requireSuccess(
-                new ConfigAdmin(writer).setOnBrokers(scope, Map.of(key, requireNonNullElse(input.text("value"), ""))),
+                new OrderedStops(writer).setOnBrokers(scope, Map.of(key, requireNonNullElse(input.text("value"), ""))),
                 "value");
     }
 
