@@ -88,6 +88,7 @@ final class ClientSession implements VerifiedConnection {
     private boolean isRegistered;
     private volatile Sdk sdk;
     private volatile boolean pushConsumer;
+    private volatile boolean liteConsumer;
     private volatile long requestTimeoutMillis;
     private volatile Caller caller;
 
@@ -147,9 +148,17 @@ final class ClientSession implements VerifiedConnection {
         return topics;
     }
 
+    boolean isLiteConsumer() {
+        return liteConsumer;
+    }
+
     /** Settings, heartbeats and receives all tell the client's type, and any of them may come first. */
     void identify(ClientType type) {
         pushConsumer = type == ClientType.PUSH_CONSUMER || type == ClientType.LITE_PUSH_CONSUMER;
+        // A receive does not tell whether its consumer is a lite one.
+        if (ClientSettings.isLite(type)) {
+            liteConsumer = true;
+        }
     }
 
     boolean isPushConsumer() {

@@ -63,12 +63,14 @@ final class ClientSettings {
         return settings.build();
     }
 
+    static boolean isLite(ClientType type) {
+        return type == ClientType.LITE_PUSH_CONSUMER || type == ClientType.LITE_SIMPLE_CONSUMER;
+    }
+
     /** A lite group and a lite client require each other. */
     private static void completeLite(Settings.Builder settings, GroupConfig group) {
         LiteGroup lite = LiteGroup.of(group);
-        boolean isLiteClient = settings.getClientType() == ClientType.LITE_PUSH_CONSUMER
-                || settings.getClientType() == ClientType.LITE_SIMPLE_CONSUMER;
-        if (isLiteClient != (lite != null)) {
+        if (isLite(settings.getClientType()) != (lite != null)) {
             throw new ApiException(
                     Code.ILLEGAL_CONSUMER_GROUP,
                     "group[" + group.name() + "] has "

@@ -168,6 +168,11 @@ final class Receiving {
                 ordered,
                 request.getAttemptId().isEmpty() ? null : request.getAttemptId());
         if (!isLite) {
+            ClientSession session = sessions.find(caller);
+            if (session != null && session.isLiteConsumer()) {
+                // An ordinary pop would deliver the messages of all names.
+                throw new ApiException(Code.ILLEGAL_CONSUMER_GROUP, LiteGroup.notBound(group, topic));
+            }
             // A repeated ordered attempt gets its messages as retries, which have the ordinary limit.
             return new TopicPops(
                     brokers,

@@ -159,6 +159,25 @@ class LiteApiTest {
     }
 
     @Test
+    void aLiteConsumerGetsNothingWhileItsGroupIsNotBound() throws Exception {
+        Exchange<TelemetryCommand, TelemetryCommand> stream = telemetry(client);
+        stream.call.sendMessage(settings(ClientType.LITE_PUSH_CONSUMER));
+        assertThat(stream.next().hasSettings()).isTrue();
+        assertStatus(sync(client, add("own")), Code.OK, "");
+        List.of("own", "other").forEach(name -> assertStatus(send(client, lite(name, name)), Code.OK, ""));
+
+        GroupConfig unbound = GroupConfig.of("workers").withAttributes(Map.of("-lite.bind.topic", ""));
+        assertThat(rig.remoting(new CreateGroup(unbound)).code()).isZero();
+
+        assertStatus(
+                receive(client, receiveRequest(LONG, 0).setAutoRenew(true)).status(),
+                Code.ILLEGAL_CONSUMER_GROUP,
+                "lite.bind.topic");
+        bind(rig, "\"+lite.sub.model\":\"Exclusive\"");
+        assertThat(receive(client, receiveRequest(LONG, 0)).bodies()).containsExactly("own");
+    }
+
+    @Test
     void ourClientChoosesTheQueueThatTheApiChooses() {
         Random random = new Random(1);
         for (int i = 0; i < 10_000; i++) {
