@@ -449,6 +449,28 @@ class LanesTest {
     }
 
     @Test
+    void removingTheBaseGroupByHandKeepsWhatTheChangeDoesNotReplace(@TempDir Path directory) throws IOException {
+        cluster.ok("group create manual --attribute key.max.inflight=4");
+        List<String> lanes = List.of("manual-plain", "manual-ordered", "manual-applied");
+        lanes.forEach(
+                name -> cluster.ok("group create " + name + " --attribute lane.of=manual --attribute lane.percent=5"));
+        cluster.ok("group pause manual");
+        String detach = "group update --remove-attribute lane.of --remove-attribute lane.percent ";
+
+        cluster.ok(detach + "manual-plain");
+        cluster.ok(detach + "manual-ordered --ordered");
+        cluster.ok("apply -f "
+                + Files.writeString(directory.resolve("cluster.yaml"), "groups: {manual-applied: {attributes: {}}}"));
+
+        Map<String, String> paused = Map.of("consume.paused", "true");
+        for (BrokerClient broker : brokers) {
+            assertThat(lanes)
+                    .map(name -> broker.groups().get(name).attributes())
+                    .isEqualTo(List.of(Map.of("consume.paused", "true", "key.max.inflight", "4"), paused, paused));
+        }
+    }
+
+    @Test
     void laneForgetsATopicOnlyAfterItsHandBack() {
         create("forgotten", "lane.percent=100");
         openAndStop();

@@ -199,11 +199,12 @@ public final class GroupAdmin {
     }
 
     /** The same with any settings. */
-    public List<Outcome> update(Scope scope, String group, GroupChange change) {
+    public List<Outcome> update(Scope scope, String group, GroupChange requested) {
         ResourceNames.checkGroup(group);
-        change.check();
+        requested.check();
         Survey<Map<String, GroupConfig>> tables = Survey.of(client, scope, broker -> broker.groupsFor(group));
         tables.requireOneCluster();
+        GroupChange change = LaneAdmin.withInherited(tables.value(), group, requested);
         LaneAdmin.check(tables.value(), group, change);
 
         boolean isComplete = ClusterCatalog.obstaclesIn(tables).isEmpty();

@@ -23,7 +23,10 @@ import io.pharos.protocol.internal.group.GetLanes.Row;
 import io.pharos.protocol.internal.group.GetLanes.State;
 import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.internal.options.Conflict;
 import io.pharos.protocol.internal.options.GroupDraft;
+import io.pharos.protocol.internal.options.Option;
+import io.pharos.protocol.internal.pause.GroupPause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -128,6 +131,32 @@ public record LaneAdmin(AdminClient client) {
                 .collect(Collectors.toSet());
         return new GroupAdmin(client)
                 .update(scope, lane, new GroupChange(null, inherited.consumeMessageOrderly(), kept, removed));
+    }
+
+    /** A change that removes {@code lane.of} keeps the inherited attributes, unless it removes or contradicts them. */
+    static GroupChange withInherited(
+            Map<BrokerClient, Map<String, GroupConfig>> tables, String lane, GroupChange change) {
+        if (!change.removed().contains(LaneSettings.OF)) {
+            return change;
+        }
+        Map<String, String> attributes = new TreeMap<>();
+        tables.values().forEach(groups -> {
+            GroupConfig own = groups.get(lane);
+            if (own == null) {
+                return;
+            }
+            Map<String, String> inherited =
+                    new TreeMap<>(LaneInheritance.keptBy(own, groups::get).attributes());
+            inherited.entrySet().removeAll(own.attributes().entrySet());
+            if (Conflict.among(Option.of(change.preview(own.withAttributes(inherited))))
+                    .isPresent()) {
+                inherited.keySet().retainAll(Set.of(GroupPause.ATTRIBUTE));
+            }
+            attributes.putAll(inherited);
+        });
+        attributes.keySet().removeAll(change.removed());
+        attributes.putAll(change.attributes());
+        return new GroupChange(change.maxRetries(), change.ordered(), attributes, change.removed());
     }
 
     private static AdminException notALane(String group) {

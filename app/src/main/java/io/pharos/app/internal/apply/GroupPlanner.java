@@ -10,6 +10,7 @@ import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.options.Conflict;
 import io.pharos.protocol.internal.options.GroupDraft;
 import io.pharos.protocol.internal.options.Option;
+import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,12 +42,20 @@ final class GroupPlanner {
         GroupConfig request = wanted.source()
                 .checked(() -> settings.applyTo(before)
                         .withAttributes(
-                                BrokerClient.attributeEdits(before.attributes(), settings.attributesAfter(before))));
+                                BrokerClient.attributeEdits(before.attributes(), attributesAfter(settings, before))));
         Update update = new Update(
                 wanted.source(), existing, request, wanted.source().checked(() -> request.following(before)));
         if (!update.detail().isEmpty()) {
             updates.add(update);
         }
+    }
+
+    /** A file that does not mention a pause keeps it, also the inherited one of a lane that becomes an ordinary group. */
+    private Map<String, String> attributesAfter(GroupSettings settings, GroupConfig before) {
+        Map<String, String> after = settings.attributesAfter(before);
+        return !after.containsKey(LaneSettings.OF) && GroupPause.appliesTo(before.name(), broker.groups()::get)
+                ? settings.attributesAfter(before.withAttributes(GroupPause.with(before.attributes(), true)))
+                : after;
     }
 
     /** The groups that the broker has or gets. */

@@ -235,7 +235,8 @@ final class CrossingRun {
                     world.cluster.running().stream().map(this::configs).toList(),
                     before);
         }
-        if (operation == Operation.DELETE_BASE || operation == Operation.PROMOTE_LANE) {
+        if (Set.of(Operation.DELETE_BASE, Operation.PROMOTE_LANE, Operation.DETACH_LANE)
+                .contains(operation)) {
             Rule.OWED.expect("the lane's order, mode and pause", deliveryOfLane(), delivery);
         }
         if (configs(step.broker()).isEmpty()) {
