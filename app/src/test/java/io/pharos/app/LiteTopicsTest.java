@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.LiteConsumer;
+import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.UnavailableException;
@@ -92,6 +93,13 @@ class LiteTopicsTest {
         cluster.ok("produce chats second --lite alice");
         cluster.ok("consume chats -g audit --lite alice --count 2");
         assertThat(cluster.ok("group list --min-lag 1")).contains("gateways").doesNotContain("audit");
+        assertThat(drainStatus()).doesNotContain("audit");
+        PollConsumer puller = client.consumer("audit").subscribe("chats").startPolling();
+        try (puller) {
+            await().untilAsserted(() ->
+                    assertThat(cluster.ok("group list --min-lag 1")).contains("audit"));
+            assertThat(drainStatus()).contains("group audit on chats");
+        }
 
         cluster.ok("topic update chats --attribute message.type=NORMAL");
         assertThat(cluster.ok("lite list chats")).containsPattern("gateways +1 ");
@@ -104,6 +112,10 @@ class LiteTopicsTest {
         assertThat(cluster.ok("lite list chats")).containsPattern("gateways +1 ");
         assertThat(drainStatus()).contains("1 unconsumed in lite topics", forget);
         assertThat(cluster.run("doctor").out()).contains("1 unconsumed", forget);
+
+        cluster.ok("group update audit --remove-attribute lite.bind.topic");
+        cluster.ok("topic update chats --attribute message.type=NORMAL");
+        assertThat(drainStatus()).contains("1 unconsumed in lite topics", forget);
 
         assertThat(cluster.ok(forget + " -y")).contains("gives up 1 ");
         assertThat(drainStatus() + cluster.run("doctor").out()).doesNotContain("gateways");

@@ -24,7 +24,7 @@ record OffsetLag(Offsets offsets, Queues queues, Directory directory, LagFacts f
     @Override
     public Set<String> topicsOf(String group) {
         Set<String> topics = new TreeSet<>(offsets.topicsOf(group));
-        topics.removeIf(topic -> facts.isBound(group, topic));
+        topics.removeIf(topic -> facts.readsOnlyLiteTopics(group, topic));
         topics.addAll(facts.sharedTopics(group));
         topics.addAll(retryTopicsOf(group));
         return topics;

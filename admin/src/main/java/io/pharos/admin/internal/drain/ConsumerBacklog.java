@@ -16,7 +16,6 @@ import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.internal.group.GetGroupLag;
-import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -79,9 +78,8 @@ final class ConsumerBacklog {
             if (topic.startsWith(Names.RETRY) && groups.groups().contains(topic.substring(Names.RETRY.length()))) {
                 consumers.add(topic.substring(Names.RETRY.length()));
             }
-            TopicConfig config = snapshot.topics().get(topic);
-            boolean hasLiteGroups = config != null
-                    && (LiteTopics.isParent(config) || groups.liteParents().containsValue(topic))
+            // Only the broker knows whether a topic has been a parent.
+            boolean hasLiteGroups = ResourceNames.isUserTopic(topic, broker.ref())
                     && snapshot.runtime().supportsDrain()
                     && !options.ignoredTopics().contains(topic)
                     && lite.find(topic, stored, consumers, blockers, warnings);

@@ -16,20 +16,23 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
      * Adds the blockers and warnings of a parent, and returns whether it has a lite group.
      *
      * @param stored the number of messages in the parent
-     * @param consumers the groups of the parent, from which it removes the lite groups
+     * @param consumers the groups of the parent, from which it removes those that read only lite topics
      */
     boolean find(String topic, long stored, Set<String> consumers, List<Blocker> blockers, List<String> warnings) {
         ListLiteTopics.Listing totals;
         try {
             totals = LiteTotals.read(broker, topic).orElse(null);
+            if (totals == null) {
+                return false;
+            }
+            totals.groups().stream()
+                    .map(ListLiteTopics.Group::group)
+                    .filter(group -> consumers.contains(group) && !readsQueues(group, topic))
+                    .forEach(consumers::remove);
         } catch (AdminException failure) {
             blockers.add(Blocker.unchecked("lite topics of " + topic, failure.getMessage()));
             return true;
         }
-        if (totals == null) {
-            return false;
-        }
-        totals.groups().forEach(group -> consumers.remove(group.group()));
         for (ListLiteTopics.Group group : totals.allGroups()) {
             String subject = "group " + group.group() + " on " + topic;
             if (group.lag() > 0 && options.ignoredGroups().contains(group.group())) {
@@ -66,6 +69,11 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
                     String.join(", and ", causes) + ", or use --ignore-topic " + topic));
         }
         return true;
+    }
+
+    private boolean readsQueues(String group, String topic) {
+        return broker.lag(group, null).orElse(List.of()).stream()
+                .anyMatch(queue -> queue.topic().equals(topic));
     }
 
     private String remedy(String group, String topic) {

@@ -10,6 +10,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.LiteTotals;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -37,7 +38,7 @@ public final class TopicForgetting implements Repair {
         effects = new TopicAdmin(client)
                 .requireOnAllBrokers(scope, target.topic())
                 .then((broker, topic) -> Stream.concat(
-                                plan(broker).stream(), LiteTopics.isParent(topic) ? planLite(broker) : Stream.empty())
+                                plan(broker).stream(), planLite(broker, LiteTopics.isParent(topic)))
                         .toList());
     }
 
@@ -61,10 +62,18 @@ public final class TopicForgetting implements Repair {
     }
 
     /** Lite topics have no offsets in queues, so they are shown together as the first queue. */
-    private Stream<Effect> planLite(BrokerClient broker) {
-        return LiteTotals.leftGroups(broker, target.topic()).stream()
-                .filter(left -> left.group().equals(target.group()))
-                .map(left -> new Effect(broker.name(), target.topic(), 0, 0, left.lag(), left.lag(), null));
+    private Stream<Effect> planLite(BrokerClient broker, boolean isParent) {
+        try {
+            return LiteTotals.leftGroups(broker, target.topic()).stream()
+                    .filter(left -> left.group().equals(target.group()))
+                    .map(left -> new Effect(broker.name(), target.topic(), 0, 0, left.lag(), left.lag(), null));
+        } catch (AdminException refused) {
+            // Any topic may be a former parent, but forgetting an ordinary one needs no right to list lite topics.
+            if (isParent || !refused.isMissingRight()) {
+                throw refused;
+            }
+            return Stream.empty();
+        }
     }
 
     @Override

@@ -48,8 +48,8 @@ public interface LagFacts {
         return Set.of();
     }
 
-    /** Whether a group reads the lite topics of a parent, so that its earlier offsets in the queues no longer move. */
-    default boolean isBound(String group, String topic) {
+    /** Whether a group reads only the lite topics of a parent, so that its earlier offsets in the queues no longer move. */
+    default boolean readsOnlyLiteTopics(String group, String topic) {
         return false;
     }
 

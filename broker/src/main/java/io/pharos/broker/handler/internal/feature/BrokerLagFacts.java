@@ -34,9 +34,20 @@ record BrokerLagFacts(
     }
 
     @Override
-    public boolean isBound(String group, String topic) {
+    public boolean readsOnlyLiteTopics(String group, String topic) {
         LiteGroup lite = LiteGroup.of(groups.find(group));
-        return lite != null && lite.topic().equals(topic);
+        return lite != null && lite.topic().equals(topic) && !hasOrdinaryConsumer(group, topic);
+    }
+
+    /** A binding stops no consumer of the parent's queues. Lite consumers that are members have the type of pop consumers. */
+    private boolean hasOrdinaryConsumer(String group, String topic) {
+        ConsumerGroup online = clients.group(group);
+        return pops().isPopping(group, topic)
+                || (online != null
+                        && online.members().stream()
+                                .anyMatch(member -> member.subscriptions().containsKey(topic)
+                                        && !"CONSUME_POP"
+                                                .equals(member.membership().consumeType())));
     }
 
     @Override
