@@ -251,6 +251,9 @@ class GroupQuotaTest {
         pops.forEach(CompletableFuture::join);
         assertThat(delivered(pops)).isEqualTo(10);
 
+        // New messages would take the turn if it came between the reads of one pop.
+        ok(new DeleteQuota(SUBJECT, Set.of()));
+        assertThat(count(pop(600_000, 0))).isEqualTo(2);
         set(Limit.MESSAGES_OUT, 3);
         clock.advance(Duration.ofSeconds(2));
         assertThat(Records.of(ok(pop(600_000, 120_000)).body()))
