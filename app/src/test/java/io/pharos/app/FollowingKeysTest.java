@@ -127,6 +127,20 @@ class FollowingKeysTest {
     }
 
     @Test
+    void idempotencyKeysStayDuplicatesThroughAFence() throws Exception {
+        startBrokers();
+        cluster.ok("topic create orders -q 1 --attribute message.type=FIFO");
+        cluster.ok("topic create invoices -q 1 --dedup 10m");
+        Message invoice = Message.of("invoices", "due");
+        List<String> first = sendInvoices(invoice);
+
+        assertThat(cluster.expect(0, "fence set broker-a -y").err()).contains("before a long stop");
+
+        assertThat(sendInvoices(invoice)).isEqualTo(first);
+        assertThat(stored("invoices")).isEqualTo(first.size());
+    }
+
+    @Test
     void repeatOfAMovedOrderingKeyIsADuplicateUntilItsWindowEnds() throws Exception {
         startBrokers();
         cluster.ok("topic create invoices -q 1 --dedup 10m");

@@ -365,6 +365,9 @@ class KeyMovesTest {
         String onlyB = "broker-b:1;broker-b:1";
 
         assertSlotsAfter("fence set broker-a -y", onlyB);
+        assertSlotsAfter("fence set broker-b -y", onlyB);
+        assertThat(route().orderTopicConf()).isNull();
+        assertSlotsAfter("fence lift broker-b", onlyB);
         assertSlotsAfter("fence lift broker-a", both);
         assertSlotsAfter("config set brokerPermission=4 -b broker-a -y", onlyB);
         assertSlotsAfter("config set brokerPermission=6 -b broker-a -y", both);
@@ -374,7 +377,23 @@ class KeyMovesTest {
         assertSlotsAfter("fence lift -t orders", both);
 
         assertSlotsAfter("topic update orders --permission r -y", both);
+        assertThat(cluster.run("doctor").out()).doesNotContain("topic rebalance");
         assertSlotsAfter("topic update orders --permission rw -b broker-b -y", onlyB);
+    }
+
+    @Test
+    void failedStopAndOneWithoutARunningHeirWarn() throws Exception {
+        start("-q 1 --attribute message.type=FIFO");
+
+        assertThat(cluster.expect(1, "config set brokerPermission=4 fileReservedTime=never -b broker-a -y")
+                        .err())
+                .contains("have left broker-a");
+        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
+        assertSlotsAfter("config set brokerPermission=6 -b broker-a -y", "broker-a:1;broker-b:1");
+
+        cluster.stopBroker("broker-b");
+        await().until(() -> route().queues().size() == 1);
+        assertThat(cluster.expect(0, "fence set broker-a -y").err()).contains("its other broker groups are down");
     }
 
     @Test

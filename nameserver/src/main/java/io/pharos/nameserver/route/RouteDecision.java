@@ -99,7 +99,10 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
             }
         }
         // Apache RocketMQ's producers ignore the permissions of a route that lists its queues in order.
-        String orderConf = topic.fence().everywhere() ? null : topic.orderConf();
+        boolean isFenced = topic.fence().everywhere()
+                || parts.stream()
+                        .allMatch(part -> part.group().fenced() || topic.fence().holdsOn(part.group()));
+        String orderConf = isFenced ? null : topic.orderConf();
         return new TopicRoute(brokers, queues, filters, orderConf, mappings(), reservedQueues);
     }
 

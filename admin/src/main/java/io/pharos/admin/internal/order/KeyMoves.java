@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -180,32 +181,61 @@ public final class KeyMoves {
      * Runs a change that stops the writes to some broker groups, for one topic or for null for all, and moves their keys away. The
      * change is made even if that fails, and does not wait for the keys of a group that is down.
      */
-    <T> T stopping(Set<String> brokers, @Nullable String only, Supplier<T> change) {
+    List<Outcome> stopping(Set<String> brokers, @Nullable String only, Supplier<List<Outcome>> change) {
         Map<BrokerClient, List<GetSlots.Status>> all = readIfPossible();
-        boolean areRunning =
-                all.keySet().stream().map(BrokerClient::name).toList().containsAll(brokers);
-        List<String> ordered = select(all, only, KeyMoves::needsOrder);
-        if (areRunning) {
-            ordered.forEach(name -> orWarn(name, topic -> {
-                if (topic.needsMoveFrom(brokers) && fixOrWarn(topic, isInUse(all))) {
-                    topic.leave(brokers);
-                }
-            }));
-            return change.get();
-        }
-        T result = change.get();
-        for (String name : select(all, only, status -> status.slots().isFixed())) {
-            afterChange(name, topic -> {
-                if (topic.needsMoveFrom(brokers)) {
-                    warnOfDisorder(name, String.join(", ", brokers) + " does not respond");
-                    for (String broker : brokers) {
-                        topic.release(broker);
-                        topic.leave(broker, true);
+        Set<String> running = new TreeSet<>(brokers);
+        running.retainAll(all.keySet().stream().map(BrokerClient::name).toList());
+        announceMoves(deduplicated(all, only), Set.of(), topic -> topic.needsMoveFrom(running));
+        List<String> moved = new ArrayList<>();
+        select(all, only, KeyMoves::needsOrder)
+                .forEach(name -> orWarn(name, topic -> {
+                    if (topic.needsMoveFrom(running) && fixOrWarn(topic, isInUse(all))) {
+                        topic.leave(running);
+                        moved.add(name);
+                    } else if (topic.hasOnlyMissingHeirs(running)) {
+                        warnOfDisorder(
+                                name, "its other broker groups are down; resume the writes before you start them");
                     }
-                }
-            });
+                }));
+
+        List<Outcome> outcomes = List.of();
+        try {
+            outcomes = change.get();
+        } finally {
+            if (outcomes.stream().noneMatch(Outcome::ok)) {
+                // A change that has failed may still be applied in part, so the keys stay away.
+                moved.forEach(name -> client.warn("the keys of topic " + name + " have left "
+                        + String.join(", ", running) + "; to return them, run 'pharos topic rebalance " + name + "'"));
+            }
         }
-        return result;
+        if (outcomes.stream().anyMatch(Outcome::ok)) {
+            if (!moved.isEmpty()) {
+                client.warn(
+                        "ordered consumers wait while " + String.join(", ", running)
+                                + " is down, because it has the earlier messages of moved keys; run 'pharos drain' before a long stop");
+            }
+            Set<String> down = new TreeSet<>(brokers);
+            down.removeAll(running);
+            outcomes.stream().filter(outcome -> !outcome.ok()).forEach(outcome -> down.remove(outcome.target()));
+            down.forEach(broker -> leaveWithoutOrder(
+                    broker, select(all, only, status -> status.slots().isFixed())));
+        }
+        return outcomes;
+    }
+
+    /** None before the first use of slots, so that the feature level stays. */
+    private static List<String> deduplicated(Map<BrokerClient, List<GetSlots.Status>> all, @Nullable String only) {
+        return isInUse(all) ? select(all, only, GetSlots.Status::deduplicates) : List.of();
+    }
+
+    private void leaveWithoutOrder(String broker, List<String> topics) {
+        topics.forEach(name -> afterChange(name, topic -> {
+            if (topic.needsMoveFrom(Set.of(broker))) {
+                warnOfDisorder(name, broker + " does not respond");
+                topic.release(broker);
+                topic.leave(broker, true);
+            }
+        }));
     }
 
     private boolean fixOrWarn(TopicSlots topic, boolean mayUseSlots) {
@@ -228,6 +258,7 @@ public final class KeyMoves {
     /** Runs the change that undoes one of {@link #stopping}, and then returns the keys. */
     <T> T resuming(Set<String> brokers, @Nullable String only, Supplier<T> change) {
         Map<BrokerClient, List<GetSlots.Status>> all = readIfPossible();
+        announceMoves(deduplicated(all, only), Set.of(), topic -> topic.needsMoveTo(brokers));
         List<String> fixed = new ArrayList<>();
         for (String name : select(all, only, KeyMoves::needsOrder)) {
             orWarn(name, topic -> {

@@ -83,7 +83,7 @@ public record SlotProblem(String subject, String problem, String remedy) {
         Map<String, Integer> routed = slots.isFixed()
                 ? new TopicSlots(client, topic, new TopicSlots.Findings()).routedQueues()
                 : slots.queues();
-        return routed.equals(slots.queues())
+        return routed.isEmpty() || routed.equals(slots.queues())
                 ? Optional.empty()
                 : Optional.of(
                         "has its keys in the queues " + slots.queues() + ", but its writable queues are " + routed);

@@ -151,6 +151,12 @@ final class TopicSlots {
                 && !Collections.disjoint(brokers, (slots().isFixed() ? slots().queues() : routedQueues()).keySet());
     }
 
+    /** Whether some groups have keys that only a group which is down could take. */
+    boolean hasOnlyMissingHeirs(Set<String> brokers) {
+        Set<String> routed = routedQueues().keySet();
+        return !needsMoveFrom(brokers) && !Collections.disjoint(brokers, routed) && !brokers.containsAll(routed);
+    }
+
     /** Whether keys may move when the writes to some groups resume. */
     boolean needsMoveTo(Set<String> brokers) {
         Map<String, Integer> routed = routedQueues();
