@@ -13,6 +13,7 @@ import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.SignIn;
@@ -275,6 +276,20 @@ class TeamsTest {
         assertThat(body(shop, "POST", "/groups/shop-gateways/dead-letters/resend"))
                 .contains("bank-gateways would receive them again");
         assertThat(broker.ranges("bank-chats", 1).get(0).max()).isEqualTo(1);
+    }
+
+    @Test
+    void teamsTopicDoesNotOpenOnABrokerWithoutUsers() throws Exception {
+        root.expect(200, "DELETE", "/topics/bank-orders", "");
+        BrokerClient open = cluster.startBroker("open", Map.of());
+
+        for (String team : List.of("shop", "bank")) {
+            TopicAdmin topics = new TopicAdmin(cluster.admin.actingAs(new Credential(team, team + "-secret")));
+            assertThat(topics.create(Scope.ALL, team + "-new", new TopicChange(1, 1, null, null, Map.of()))
+                            .toString())
+                    .contains("would admit callers");
+            assertThat(open.topics()).doesNotContainKey(team + "-new");
+        }
     }
 
     @Test

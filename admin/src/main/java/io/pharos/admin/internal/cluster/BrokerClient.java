@@ -172,7 +172,10 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
     /** Whether this user's list lacks the groups of other users. */
     public boolean hidesGroups() {
         return client.hasOwnView()
-                && call(new GetAllGroupConfig(TablePage.WHOLE)).ext().get(OwnView.FIELD) != null;
+                && call(new GetAllGroupConfig(TablePage.WHOLE), ResponseCode.NO_PERMISSION)
+                                .ext()
+                                .get(OwnView.FIELD)
+                        != null;
     }
 
     /** The groups that have offsets in a topic or are bound to its lite topics, also those of other users. */

@@ -161,6 +161,12 @@ public final class TopicAdmin {
                                 .map(Map.Entry::getKey))
                 .distinct()
                 .toList();
+        // A broker may serve topics that this user does not see.
+        List<BrokerClient> protecting = serving.isEmpty()
+                ? tables.value().keySet().stream()
+                        .filter(BrokerClient::hidesGroups)
+                        .toList()
+                : serving;
         return ChangeExecutor.run(ChangePlan.of(ChangePlan.Kind.ADDITIVE, tables, (broker, topics) -> {
                     List<BrokerClient> earlier = TopicExtension.isServing(broker, topics) ? List.of() : serving;
                     return verified(broker, topic, settings, () -> {
@@ -173,7 +179,7 @@ public final class TopicAdmin {
                                 }
                                 return done;
                             })
-                            .requiringProtectionOf(earlier);
+                            .requiringProtectionOf(TopicExtension.isServing(broker, topics) ? List.of() : protecting);
                 })
                 .sharing(
                         scope.brokers().isEmpty()

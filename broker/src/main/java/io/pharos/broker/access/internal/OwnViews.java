@@ -44,6 +44,8 @@ record OwnViews(String user, boolean isForChange, Predicate<Resource> isVisible)
     private static final Set<String> BROKER_FACTS = Set.of(
             "brokerVersionDesc",
             "brokerPermission",
+            "authenticationEnabled",
+            "authorizationEnabled",
             "useServerSideResetOffset",
             "grpcServerPort",
             "messageDelayLevel",
