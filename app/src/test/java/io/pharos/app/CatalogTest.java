@@ -394,6 +394,42 @@ class CatalogTest {
     }
 
     @Test
+    void onlyAChangeOfTheSameRightReplacesAMissedRevocation() throws Exception {
+        ok("acl grant shop Pub Topic:payments", "acl grant shop Get Topic:orders");
+        stopGroup("b");
+        ok("acl revoke shop Topic:payments");
+        stopGroup("a");
+        startGroup("b");
+
+        ok("acl grant shop Get Topic:other");
+        assertWithheld(b, "shop");
+        ok("acl revoke shop Topic:payments");
+        await().until(() -> sends(b, "shop", "shop-secret"));
+    }
+
+    @Test
+    void masterThatACommandDoesNotReachFetchesTheRotation() throws Exception {
+        int closedPort = TestPorts.reserve();
+        stopGroup("b");
+        launch("b", "advertisedPort=" + closedPort);
+        await().until(() -> output("cluster").contains(":" + closedPort));
+
+        cluster.fails("user rotate shop --overlap 0s --secret-file " + file("next", "next-secret") + credentials);
+        await().until(() -> sends(b, "shop", "next-secret"));
+        assertThat(sends(b, "shop", "shop-secret")).isFalse();
+    }
+
+    @Test
+    void teamDeletesNoDeadLettersOfAGroupThatIsDownWithoutTheRight() throws Exception {
+        ok("acl grant shop Get,Delete Group:billing");
+        stopGroup("b");
+
+        assertThat(cluster.fails("group delete billing -y" + signedBy("shop"))).contains("Topic:%DLQ%billing");
+        ok("acl grant shop Delete Topic:%DLQ%billing");
+        cluster.ok("group delete billing -y" + signedBy("shop"));
+    }
+
+    @Test
     void recoverNamesTheUsersThatItDeletes() throws Exception {
         ok("user create local --broker b");
         stopGroup("b");

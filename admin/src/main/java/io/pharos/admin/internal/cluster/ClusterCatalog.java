@@ -80,14 +80,16 @@ public final class ClusterCatalog {
         if (scope.cluster() == null || (members.isKept() && members.groups().size() < 2)) {
             return inactive(survey);
         }
-        List<BrokerClient> running = scope.select(members.brokers()).stream()
+        List<BrokerClient> registered = scope.select(members.brokers()).stream()
                 .filter(broker -> broker.ref().master() != null
                         && survey.failures().stream()
                                 .noneMatch(failure -> failure.target().equals(broker.name())))
                 .toList();
-        List<String> names = running.stream().map(BrokerClient::name).toList();
-        Partial<Map<BrokerClient, GetCatalogStatus.Status>> responses = query(members, running, false);
+        Partial<Map<BrokerClient, GetCatalogStatus.Status>> responses = query(members, registered, false);
         Map<BrokerClient, GetCatalogStatus.Status> statuses = responses.value();
+        // A frozen master fetches the change later, as one that is down does.
+        List<BrokerClient> running = List.copyOf(statuses.keySet());
+        List<String> names = running.stream().map(BrokerClient::name).toList();
         Optional<String> unable = Stream.concat(
                         responses.failures().stream()
                                 .filter(failure -> failure.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
@@ -98,7 +100,7 @@ public final class ClusterCatalog {
                                         status -> status.getKey().name()
                                                 + " has a replica before Pharos 1.3, or authenticates without innerClientAuthenticationCredentials"))
                 .findFirst();
-        if (unable.isPresent() || !responses.failures().isEmpty()) {
+        if (unable.isPresent() || responses.failures().stream().anyMatch(Outcome::hasResponse)) {
             return new ClusterCatalog(survey, Map.of(), unable.orElse(null));
         }
         if (running.size() > 1
@@ -277,15 +279,13 @@ public final class ClusterCatalog {
 
     private void rememberUserChange(@Nullable String user, Request request) {
         if (user != null) {
-            UserChange.madeBy(request).ifPresent(change -> recordedNotes.add(NoteKeys.recorded(user, change)));
+            recordedNotes.addAll(UserChange.notesOf(user, request));
         }
     }
 
     /** The keys of the notes for this command's changes of a user that a broker has recorded. */
     Stream<String> recordedNotes(String user) {
-        return Stream.of(UserChange.values())
-                .map(change -> NoteKeys.recorded(user, change))
-                .filter(recordedNotes::contains);
+        return recordedNotes.stream().filter(note -> note.startsWith(NoteKeys.of(CatalogKind.USER, user)));
     }
 
     /** The keys of an ordered topic would move at whatever time an absent group returns, so only an operator extends it. */

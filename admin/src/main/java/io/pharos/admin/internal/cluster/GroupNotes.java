@@ -75,11 +75,15 @@ public record GroupNotes(Roster members, String broker) {
                         .forEach(key -> members.client().call(address, new DeleteKvConfig(namespace, key))));
     }
 
-    /** Adds or replaces a note, unless the namespace is full. */
+    /** Adds or replaces a note, or warns if the namespace is full. */
     void put(String namespace, String key, long millis, int maxNotes) {
         String value = Long.toString(millis);
         change(namespace, (address, table) -> {
-            if (!value.equals(table.get(key)) && (table.size() < maxNotes || table.containsKey(key))) {
+            if (table.size() >= maxNotes && !table.containsKey(key)) {
+                members.client()
+                        .warn(broker + " has missed more changes than name server " + address
+                                + " records; start it only while another broker group runs, so that it gets this one");
+            } else if (!value.equals(table.get(key))) {
                 members.client().call(address, new PutKvConfig(namespace, key, value));
             }
         });

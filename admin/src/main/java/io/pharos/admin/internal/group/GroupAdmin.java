@@ -20,10 +20,12 @@ import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.ListGroupLags;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -241,9 +243,10 @@ public final class GroupAdmin {
 
         tables.requireOneCluster();
 
-        tables.value()
-                .keySet()
-                .forEach(broker -> broker.call(new CheckGroupDeletion(group), ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
+        Request check = tables.members().missing(scope).isEmpty()
+                ? new CheckGroupDeletion(group)
+                : Networks.withField(new CheckGroupDeletion(group), CheckGroupDeletion.PARTIAL_FIELD, "true");
+        tables.value().keySet().forEach(broker -> broker.call(check, ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
         List<String> ownTopics = List.of(Names.RETRY + group, Names.DEAD_LETTERS + group);
         return ChangeExecutor.run(ChangePlan.of(
                         ChangePlan.Kind.DESTRUCTIVE,

@@ -80,7 +80,7 @@ record GroupRecovery(
                 .findFirst();
     }
 
-    /** Empty if a replica of the active region runs. */
+    /** Empty if a replica of the active region responds. */
     private Optional<RecoveryStep> lossOfActiveRegion(Mirror mirror) {
         ActiveRegion active = mirror.active();
         if (active == null || roster.isRetired(group.name())) {
@@ -90,7 +90,8 @@ record GroupRecovery(
         } else if (!mirror.in(active.name()).isEmpty()) {
             return Optional.empty();
         }
-        return waiting("No replica runs in its active region " + active.name() + ". Start those that have survived, or "
+        return waiting("No replica responds in its active region " + active.name()
+                + ". If only the network has failed, they still serve clients there. Otherwise start those that have survived, or "
                 + mirror.statuses().values().stream()
                         .filter(standby -> standby.report().hasRecords())
                         .map(standby -> "promote its standbys: 'pharos mirror promote "

@@ -312,7 +312,7 @@ public final class RequestChecks {
     /** A broker without dead letters would accept the deletion, and the catalog would then delete them here too. */
     private void checkDeadLetters(String group, Exchange exchange) {
         String topic = Names.DEAD_LETTERS + group;
-        if (store.hasQueue(topic, 0)) {
+        if (store.hasQueue(topic, 0) || exchange.command().ext().get(CheckGroupDeletion.PARTIAL_FIELD) != null) {
             access.require(exchange, Action.DELETE, Resource.topic(topic));
         }
     }

@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 /** The users as named fields, for the catalog: the type, the status, the secret, and one field for each right. Thread-safe. */
 public final class UserFields {
     /** Its value is empty, except in an {@link #export}, where it is equal for equal secrets. */
-    public static final String SECRET = "secret";
+    public static final String SECRET = UserChange.SECRET_FIELD;
 
     /** In an {@link #export}, the end of a rotation's overlap, a space, and the encrypted secrets. */
     public static final String SEALED = "sealed";
 
-    private static final String SUPER = "super";
-    private static final String ENABLED = "enabled";
-    private static final String RIGHT = "right ";
+    private static final String SUPER = UserChange.SUPER_FIELD;
+    private static final String ENABLED = UserChange.ENABLED_FIELD;
+    private static final String RIGHT = UserChange.RIGHT_FIELD;
 
     private final Accounts accounts;
     private final UserChanges changes;
@@ -72,7 +72,7 @@ public final class UserFields {
             return new Named(
                     delete.user(),
                     resource != null
-                            ? Set.of(nameOf(delete.policy(), resource))
+                            ? Set.of(UserChange.fieldOf(delete.policy(), resource))
                             : rightsOf(row == null ? List.of() : row.user().entries())
                                     .keySet());
         }
@@ -87,26 +87,12 @@ public final class UserFields {
         return new Named(change.name(), fields);
     }
 
-    /** Whether a change of a kind can set a field. */
-    public static boolean isSetBy(UserChange change, String field) {
-        return switch (change) {
-            case DELETION -> false;
-            case SECRET -> field.equals(SECRET);
-            case STATUS -> field.equals(SUPER) || field.equals(ENABLED);
-            case RIGHTS -> field.startsWith(RIGHT);
-        };
-    }
-
-    private static String nameOf(AclEntry.Policy policy, AclResource resource) {
-        return RIGHT + policy + " " + resource;
-    }
-
     private static Map<String, String> rightsOf(List<AclEntry> entries) {
         Map<String, String> fields = new TreeMap<>();
         for (AclEntry entry : entries) {
             String actions = entry.actions().stream().map(AclAction::toString).collect(Collectors.joining(","));
             fields.put(
-                    nameOf(entry.policy(), entry.resource()),
+                    UserChange.fieldOf(entry.policy(), entry.resource()),
                     entry.allow() + " " + actions + " " + String.join("\n", entry.sourceIps()));
         }
         return fields;

@@ -6,7 +6,6 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
-import io.pharos.protocol.internal.catalog.kind.UserChange;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,8 +122,8 @@ final class CatalogExchange {
     }
 
     /** See {@link ChangeNotes#repeated}. */
-    void repeated(String user, UserChange change) {
-        notes.repeated(user, change);
+    void repeated(List<String> keys) {
+        notes.repeated(keys);
     }
 
     void run(Cause cause) {
@@ -336,10 +335,12 @@ final class CatalogExchange {
         matchNotes();
         Set<Key> explained = new HashSet<>();
         notes.missing().filter(missing -> !keys.contains(missing.user())).forEach(missing -> {
-            explained.add(missing.user());
+            if (!explained.add(missing.user())) {
+                return;
+            }
             lines.add(missing.user()
                     + ": it has changed, and no running broker group has the change; start the group that has it, or repeat that "
-                    + missing.change().command() + " command");
+                    + missing.change().command() + " command, or delete the user and create it again");
         });
         keys.addAll(explained);
         doubted().filter(key -> !explained.contains(key)).sorted().forEach(key -> {

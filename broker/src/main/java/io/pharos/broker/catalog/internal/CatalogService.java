@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -296,12 +295,12 @@ public final class CatalogService {
     private CompletionStage<Reply> changeUser(
             Set<Key> withheld, Request request, Supplier<CompletionStage<Reply>> handler) {
         String user = sources.users().namedBy(request).user();
-        Optional<UserChange> change = UserChange.madeBy(request);
+        List<String> notes = UserChange.notesOf(user, request);
         return handler.get().thenApply(reply -> {
             if (reply.code() == ResponseCode.SUCCESS
-                    && change.isPresent()
+                    && !notes.isEmpty()
                     && withheld.contains(new Key(CatalogKind.USER, user))) {
-                exchange.repeated(user, change.get());
+                exchange.repeated(notes);
                 var unused = request(CatalogExchange.Cause.DEMAND);
             }
             return reply;

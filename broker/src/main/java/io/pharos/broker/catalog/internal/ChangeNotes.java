@@ -1,6 +1,5 @@
 package io.pharos.broker.catalog.internal;
 
-import io.pharos.broker.access.internal.UserFields;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
@@ -8,7 +7,9 @@ import io.pharos.protocol.internal.catalog.kind.UserChange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 final class ChangeNotes {
     private final Recorder recorder;
     private final String namespace;
-    private final Map<String, Long> notes = new HashMap<>();
+    private final NavigableMap<String, Long> notes = new TreeMap<>();
 
     /** A name server may keep a note that has ended. */
     private final Map<String, Long> ended = new HashMap<>();
@@ -30,11 +31,7 @@ final class ChangeNotes {
     private List<Key> subjects = List.of();
 
     /** A change that another group has recorded, and that this group has neither fetched nor got from a further command. */
-    record Missing(Key user, UserChange change) {
-        private String note() {
-            return NoteKeys.recorded(user.name(), change);
-        }
-    }
+    record Missing(Key user, UserChange change, String note) {}
 
     ChangeNotes(String self, Recorder recorder) {
         this.recorder = recorder;
@@ -92,16 +89,19 @@ final class ChangeNotes {
     private Stream<Missing> changesOf(Key key) {
         return key.kind() != CatalogKind.USER
                 ? Stream.empty()
-                : Stream.of(UserChange.values())
-                        .map(change -> new Missing(key, change))
-                        .filter(change -> notes.containsKey(change.note()));
+                : Stream.of(UserChange.values()).flatMap(change -> {
+                    String prefix = NoteKeys.recorded(key.name(), change);
+                    return notes.subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream()
+                            .map(note -> new Missing(key, change, note));
+                });
     }
 
-    /** That of the last change of the same kind here. A grant must not pass for a deletion or a new secret. */
+    /** That of the last change of the same field here. A grant must not pass for the revocation of another right. */
     private long stampOf(Missing missing) {
         Entry entry = recorder.catalog().get(missing.user);
         return entry.fields().keySet().stream()
-                .filter(field -> UserFields.isSetBy(missing.change, field))
+                .filter(field -> NoteKeys.recorded(missing.user.name(), missing.change, field)
+                        .equals(missing.note))
                 .mapToLong(entry::stampOf)
                 .reduce(entry.start(), Math::max);
     }
@@ -116,8 +116,8 @@ final class ChangeNotes {
     }
 
     /** An operator has changed a withheld user, perhaps without the catalog, or by a clock that is behind the note's. Thread-safe. */
-    void repeated(String user, UserChange change) {
-        repeated.add(NoteKeys.recorded(user, change));
+    void repeated(List<String> keys) {
+        repeated.addAll(keys);
     }
 
     /** Stores what was {@link #repeated}. Only a master may call it. */

@@ -13,4 +13,7 @@ import io.pharos.protocol.internal.mapping.HeaderRequest;
 public record CheckGroupDeletion(@Field("consumerGroup") String group) implements HeaderRequest {
     public static final RequestSpec<CheckGroupDeletion> SPEC =
             HeaderMapper.spec(31_291, "CHECK_GROUP_DELETION", CheckGroupDeletion.class);
+
+    /** Marks a request while a broker group is down. That group may have dead letters, so the caller needs the right to delete them. */
+    public static final String PARTIAL_FIELD = "pharosPartial";
 }

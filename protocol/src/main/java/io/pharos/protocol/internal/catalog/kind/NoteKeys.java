@@ -42,6 +42,11 @@ public final class NoteKeys {
         return of(CatalogKind.USER, user) + ":" + change;
     }
 
+    /** The same for the change of one field. Only a later change of that field replaces it. */
+    public static String recorded(String user, UserChange change, String field) {
+        return recorded(user, change) + ":" + UUID.nameUUIDFromBytes((user + " " + field).getBytes(UTF_8));
+    }
+
     /** Whether a key in {@link #earlier} stands for a deletion or a purge. */
     public static boolean isRemoval(String key) {
         return key.startsWith("DELETED_") || key.startsWith("PURGED_");
