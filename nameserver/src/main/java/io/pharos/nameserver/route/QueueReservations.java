@@ -90,6 +90,12 @@ final class QueueReservations {
                 reserved.put(name, absence.isReleased || absence.isFenced(fences, topic.name()) ? 0 : count);
             }
         });
+        for (TopicRemoval removal : view.departures().of(topic.name())) {
+            // Running producers would take a group from which the topic was deleted for one that restarts.
+            if (!removal.why().ofBroker() && !topic.isOn(removal.brokerName())) {
+                reserved.putIfAbsent(removal.brokerName(), 0);
+            }
+        }
         return reserved;
     }
 
@@ -225,10 +231,13 @@ final class QueueReservations {
     }
 
     /** A null or empty cluster stands for all. */
-    void topicDeleted(String topic, @Nullable String cluster) {
+    void topicDeleted(String topic, @Nullable String cluster, long nowNanos) {
         for (Absence absence : absences.values()) {
             if ((cluster == null || cluster.isEmpty() || cluster.equals(absence.group.cluster()))
                     && absence.queues.remove(topic) != null) {
+                view.departures()
+                        .left(new TopicRemoval(
+                                topic, absence.group.cluster(), absence.group.name(), RemovalReason.DELETED, nowNanos));
                 view.republish(List.of(topic));
             }
         }

@@ -68,6 +68,10 @@ final class RouteState {
         nowNanos = nanos;
     }
 
+    long nowNanos() {
+        return nowNanos;
+    }
+
     RouteSettings settings() {
         return settings;
     }

@@ -148,7 +148,7 @@ final class RouteTable {
      * @return names of the brokers that had it
      */
     List<String> deleteTopic(String topic, @Nullable String cluster) {
-        state.reservations().topicDeleted(topic, cluster);
+        state.reservations().topicDeleted(topic, cluster, state.nowNanos());
         Topic known = state.view().topic(topic);
         if (known == null) {
             return List.of();

@@ -126,8 +126,7 @@ class QueueReservationsTest {
 
         get(server.routes.deleteTopic("orders", "c1"));
         server.register(master("a"), topics(2, "orders"), 1);
-
-        assertThat(server.route("orders")).isEqualTo(A);
+        assertThat(server.route("orders")).isEqualTo(A + " reserved {b=0}");
     }
 
     @Test
