@@ -20,6 +20,7 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.message.Records;
@@ -405,6 +406,12 @@ class KeyMovesTest {
 
         assertSlotsAfter(
                 "topic update orders --permission r -b broker-a -b broker-c -y", "broker-b:2;broker-b:2;broker-b:2");
+        assertThat(brokers.get("broker-b")
+                        .read(new ExchangeSlots("orders", 0, null), ExchangeSlots.Answer::decode)
+                        .move()
+                        .participants())
+                .as("one move")
+                .hasSize(3);
     }
 
     @Test
@@ -447,6 +454,68 @@ class KeyMovesTest {
         return broker.read(new GetSlots("orders"), GetSlots::decodeStatus)
                 .get(0)
                 .producers();
+    }
+
+    @Test
+    void groupThatReadsAtOneMasterIsNotNewAtTheOther() throws Exception {
+        start("-q 1");
+        cluster.ok("topic create invoices -q 1 -b broker-b");
+        brokers.get("broker-b").commit("billing", "invoices", 0, 0);
+        TestCluster.send(brokers.get("broker-a"), "orders", "unread");
+
+        cluster.ok("topic update orders -q 2");
+        assertThat(cluster.run("drain broker-a -y --deadline 0s").err()).doesNotContain("overtake");
+
+        assertThat(slots()).isEqualTo(Slots.NONE);
+    }
+
+    @Test
+    void onlyAGroupWithABacklogWaitsForAFencedBrokerThatIsStopped() throws Exception {
+        start("-q 1 --attribute message.type=FIFO");
+        cluster.ok("group create late --attribute key.max.inflight=1");
+        TestCluster.send(brokers.get("broker-a"), "orders", "first");
+        brokers.values()
+                .forEach(broker -> List.of("billing", "late").forEach(group -> broker.commit(group, "orders", 0, 0)));
+        brokers.get("broker-a").commit("billing", "orders", 0, 1);
+        cluster.ok("fence set broker-a -y");
+        await().until(() -> new KeyMoves(cluster.newClient()).unsettledTopics().isEmpty());
+        TestCluster.send(brokers.get("broker-b"), "orders", "second");
+        awaitExchangeWithBrokerA();
+
+        cluster.stopBroker("broker-a");
+
+        await().until(() -> popAtB("billing") == 1);
+        await().until(() -> {
+            assertThat(popAtB("late")).isZero();
+            return cluster.run("doctor").out().contains("start broker-a, or run");
+        });
+    }
+
+    /** A further group's wait shows that broker-b has asked broker-a since this call. */
+    private void awaitExchangeWithBrokerA() {
+        cluster.ok("group create probe --attribute key.max.inflight=1");
+        brokers.values().forEach(broker -> broker.commit("probe", "orders", 0, 0));
+
+        await().until(() -> popAtB("probe") == 0
+                && cluster.run("group describe probe").out().contains("moved keys"));
+    }
+
+    @Test
+    void runningProducerFollowsATopicThatIsRecreatedOnFewerGroups() throws Exception {
+        start("-q 1");
+        try (PharosClient client =
+                PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect()) {
+            var producer = client.producer().sendTimeout(LONG).start();
+            Message keyOfBrokerA = Message.of("orders", "paid").withOrderingKey("0");
+            producer.send(keyOfBrokerA);
+            cluster.ok("topic delete orders -y");
+            cluster.ok("topic create orders -q 1 -b broker-b");
+            await().ignoreExceptions().until(() -> client.queues("orders").size() == 1);
+
+            producer.send(keyOfBrokerA);
+
+            assertThat(popAtB("billing")).isOne();
+        }
     }
 
     @Test

@@ -14,10 +14,13 @@ import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,12 +43,32 @@ public final class KeyMoves {
 
     /** What each master reports of a topic, or for null of all. Nothing from one that knows no slots, or hides them from this caller. */
     static Map<BrokerClient, List<GetSlots.Status>> read(AdminClient client, @Nullable String topic) {
-        return Survey.of(client, Scope.ALL, broker -> read(broker, topic)).value();
+        return combine(
+                Survey.of(client, Scope.ALL, broker -> read(broker, topic)).value());
+    }
+
+    /** A master cannot tell a new consumer group from one that reads only at the others. */
+    static Map<BrokerClient, List<GetSlots.Status>> combine(Map<BrokerClient, List<GetSlots.Status>> reports) {
+        Set<Long> started = new HashSet<>();
+        reports.values()
+                .forEach(own ->
+                        own.forEach(status -> started.addAll(status.readers().started())));
+        Map<BrokerClient, List<GetSlots.Status>> all = new LinkedHashMap<>(reports);
+        all.replaceAll((broker, own) ->
+                own.stream().map(status -> status.given(started)).toList());
+        return all;
     }
 
     static List<GetSlots.Status> read(BrokerClient broker, @Nullable String topic) {
+        return read(broker, topic, () -> {});
+    }
+
+    private static List<GetSlots.Status> read(BrokerClient broker, @Nullable String topic, Runnable ifDenied) {
         Command response =
                 broker.call(new GetSlots(topic), ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ResponseCode.NO_PERMISSION);
+        if (response.code() == ResponseCode.NO_PERMISSION) {
+            ifDenied.run();
+        }
         return response.code() == ResponseCode.SUCCESS
                 ? AdminClient.decode(broker.name(), response.body(), GetSlots::decodeStatus)
                 : List.of();
@@ -91,8 +114,12 @@ public final class KeyMoves {
 
     /** The topics that groups read in order at one broker. */
     public static List<String> readInOrderAt(BrokerClient broker) {
-        return read(broker, null).stream()
+        List<GetSlots.Status> own = read(broker, null);
+        List<String> confirmed =
+                own.isEmpty() ? List.of() : new KeyMoves(broker.client()).topics(null, KeyMoves::needsOrder);
+        return own.stream()
                 .filter(KeyMoves::needsOrder)
+                .filter(status -> status.readers().expected().isEmpty() || confirmed.contains(status.topic()))
                 .map(GetSlots.Status::topic)
                 .toList();
     }
@@ -210,9 +237,8 @@ public final class KeyMoves {
         }
         if (outcomes.stream().anyMatch(Outcome::ok)) {
             if (!moved.isEmpty()) {
-                client.warn(
-                        "ordered consumers wait while " + String.join(", ", running)
-                                + " is down, because it has the earlier messages of moved keys; run 'pharos drain' before a long stop");
+                client.warn("ordered consumers that have not finished their messages on " + String.join(", ", running)
+                        + " wait while it is down; run 'pharos drain' before a long stop");
             }
             Set<String> down = new TreeSet<>(brokers);
             down.removeAll(running);
@@ -273,7 +299,15 @@ public final class KeyMoves {
     /** A fence needs only the name servers. */
     private Map<BrokerClient, List<GetSlots.Status>> readIfPossible() {
         try {
-            return read(client, null);
+            AtomicBoolean isDenied = new AtomicBoolean();
+            Map<BrokerClient, List<GetSlots.Status>> all = Survey.of(
+                            client, Scope.ALL, broker -> read(broker, null, () -> isDenied.set(true)))
+                    .value();
+            if (isDenied.get()) {
+                client.warn(
+                        "any ordering keys move without order, because the brokers deny this caller the list of topics; use an administrator's credential");
+            }
+            return combine(all);
         } catch (AdminException noBroker) {
             return Map.of();
         }
@@ -283,7 +317,10 @@ public final class KeyMoves {
     public void returned(String broker) {
         announceMovesAt(broker);
         each(null, status -> status.slots().isFixed())
-                .forEach(topic -> orUnordered(topic, () -> topic.useRoutedQueues(Set.of(broker))));
+                .forEach(topic -> orUnordered(topic, () -> {
+                    topic.awaitRoute(Set.of(broker));
+                    topic.useRoutedQueues();
+                }));
     }
 
     /** The topics of which a producer may still send keys to where they were. */
@@ -379,10 +416,12 @@ public final class KeyMoves {
         T result = change.get();
         fixed.forEach(name -> afterChange(name, topic -> {
             if (topic.slots().isFixed()) {
-                topic.useRoutedQueues(brokers);
+                topic.awaitRoute(brokers);
                 if (closed.contains(name)) {
+                    // This comes first, because the read-only groups end the slots after a minute.
                     topic.leaveReadOnly();
                 }
+                topic.useRoutedQueues();
             }
         }));
         return result;

@@ -53,8 +53,8 @@ public record SlotProblem(String subject, String problem, String remedy) {
 
     /** The problems of all topics. A broker that does not respond is reported by other checks. */
     public static List<SlotProblem> find(AdminClient client, List<BrokerClient> brokers) {
-        Map<BrokerClient, List<GetSlots.Status>> all =
-                client.gather(brokers, broker -> KeyMoves.read(broker, null)).value();
+        Map<BrokerClient, List<GetSlots.Status>> all = KeyMoves.combine(
+                client.gather(brokers, broker -> KeyMoves.read(broker, null)).value());
         List<SlotProblem> problems = new ArrayList<>();
         all.forEach((broker, topics) -> problems.addAll(
                 waits(broker, topics, wait -> !wait.sourceResponds() || wait.seconds() >= LONG_WAIT_SECONDS)));

@@ -235,12 +235,12 @@ final class TopicSlots {
 
     /** Moves a group's slots to the other writable ones. */
     void leave(String broker, boolean isLost) {
-        leave(broker, Set.of(broker), isLost);
+        leave(Set.of(broker), isLost);
     }
 
     /** The same for several running groups, of which none gets the slots of another. */
     void leave(Set<String> leaving) {
-        leaving.forEach(broker -> leave(broker, leaving, false));
+        leave(leaving, false);
     }
 
     /** Moves the slots of the running groups that accept no writes, if another one does. */
@@ -252,8 +252,8 @@ final class TopicSlots {
         }
     }
 
-    private void leave(String broker, Set<String> leaving, boolean isLost) {
-        if (!slots().queues().containsKey(broker)) {
+    private void leave(Set<String> leaving, boolean isLost) {
+        if (Collections.disjoint(slots().queues().keySet(), leaving)) {
             return;
         }
         Map<String, Integer> heirs = usableQueues();
@@ -265,10 +265,11 @@ final class TopicSlots {
         }
         Map<String, Integer> queues = new HashMap<>(heirs);
         queues.putAll(slots().queues());
-        move(
-                SlotPlans.leave(new Slots(0, slots().unified(), slots().runs(), queues), broker, heirs.keySet()),
-                Set.of(),
-                isLost ? List.of(broker) : List.of());
+        Slots target = new Slots(0, slots().unified(), slots().runs(), queues);
+        for (String broker : new TreeSet<>(leaving)) {
+            target = SlotPlans.leave(target, broker, heirs.keySet());
+        }
+        move(target, Set.of(), isLost ? List.copyOf(leaving) : List.of());
     }
 
     /** Moves the slots of the groups that have left the route, without order. */
@@ -280,8 +281,8 @@ final class TopicSlots {
                 .forEach(owner -> leave(owner, true));
     }
 
-    /** Gives slots to the groups and queues of the route that have none. */
-    void useRoutedQueues(Set<String> changed) {
+    /** Waits briefly until the route has the writable queues of some groups. */
+    void awaitRoute(Set<String> changed) {
         Map<String, Integer> expected = new HashMap<>();
         holders(changed)
                 .filter(broker -> changed.contains(broker.name()))
@@ -290,6 +291,10 @@ final class TopicSlots {
                         .forEach(config -> expected.put(broker.name(), config.writeQueues())));
         // A group that is drained or fenced never appears, and gets no slots.
         var unused = until(ROUTE_TIMEOUT, () -> routedQueues().entrySet().containsAll(expected.entrySet()));
+    }
+
+    /** Gives slots to the groups and queues of the route that have none. */
+    void useRoutedQueues() {
         Map<String, Integer> wanted = new TreeMap<>(slots().queues());
         wanted.putAll(routedQueues());
         if (!wanted.entrySet().containsAll(slots().queues().entrySet())

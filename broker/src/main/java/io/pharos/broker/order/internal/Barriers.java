@@ -113,8 +113,8 @@ public final class Barriers {
                         GroupQueue::topic, Collectors.mapping(GroupQueue::group, Collectors.toSet())));
     }
 
-    /** Opens a group's barriers as far as its stages allow. They are by broker group, and lack those that have not responded. */
-    void update(String topic, String group, Map<String, List<Long>> stages) {
+    /** Opens a group's barriers as far as its stages allow. They are by broker group, and lack those that are unknown. */
+    void update(String topic, String group, Map<String, List<Long>> stages, Set<String> responding) {
         waiting.forEach((barrier, wait) -> {
             if (barrier.queue.topic().equals(topic) && barrier.queue.group().equals(group)) {
                 Place source = unfinishedSource(barrier, stages);
@@ -126,7 +126,7 @@ public final class Barriers {
                             group,
                             barrier.queue.queueId(),
                             source,
-                            stages.containsKey(source.broker()),
+                            responding.contains(source.broker()),
                             TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - wait.sinceNanos));
                 }
             }

@@ -9,6 +9,7 @@ import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.internal.order.Slots;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +54,18 @@ public final class CutTable implements EncodedComponent {
     Cut latest(String topic) {
         List<Cut> cuts = of(topic);
         return cuts.isEmpty() ? Cut.NONE : cuts.get(cuts.size() - 1);
+    }
+
+    /** The broker groups that have no slots any longer, and for whose messages a reader may have to wait. */
+    Set<String> formerOwners(String topic) {
+        Set<String> former = new HashSet<>();
+        for (Cut cut : of(topic)) {
+            cut.move().from().owners().stream()
+                    .filter(owner -> !cut.isReleased(owner))
+                    .forEach(former::add);
+        }
+        former.removeAll(latest(topic).move().to().owners());
+        return former;
     }
 
     Set<String> topics() {

@@ -5,17 +5,20 @@ import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.order.ExchangeSlots;
+import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,28 +37,61 @@ public record OrderedReaders(OrderedQueues queues, Topics topics, Groups groups,
      *
      * @param only the one topic that the caller needs, or null
      */
-    Set<String> topicsReadInOrder(@Nullable String only, Predicate<String> getsKeys) {
+    Demand demand(@Nullable String only, Predicate<String> getsKeys) {
         Set<String> found = new TreeSet<>(queues.poppedInOrder());
-        List<Set<String>> byGroup = groups.all().values().stream()
+        Map<String, Set<String>> byGroup = groups.all().values().stream()
                 .filter(queues::asksForOrder)
-                .map(group -> lag.topicsOf(group.name()))
-                .toList();
-        byGroup.forEach(found::addAll);
-        boolean hasNewGroup = byGroup.stream().anyMatch(Set::isEmpty);
+                .map(GroupConfig::name)
+                .collect(Collectors.toMap(group -> group, lag::topicsOf));
+        byGroup.values().forEach(found::addAll);
+        boolean hasNewGroup = byGroup.values().stream().anyMatch(Set::isEmpty);
+        Set<String> presumed = new TreeSet<>();
         topics.all().forEach((name, topic) -> {
             boolean isMarked = topic.order() || "FIFO".equals(topic.attributes().get("message.type"));
-            if (hasNewGroup
-                    ? isMarked || getsKeys.test(name) || ((only == null || only.equals(name)) && isUnread(name))
-                    : isMarked && !queues.table().of(name).isEmpty()) {
+            if (LiteTopics.isParent(topic)
+                    || (isMarked && !queues.table().of(name).isEmpty())) {
                 found.add(name);
+            } else if (hasNewGroup
+                    && !found.contains(name)
+                    && (isMarked || getsKeys.test(name) || ((only == null || only.equals(name)) && isUnread(name)))) {
+                presumed.add(name);
             }
         });
-        topics.all().values().stream().filter(LiteTopics::isParent).forEach(topic -> found.add(topic.name()));
+        found.addAll(presumed);
         found.removeIf(name -> name.startsWith(Names.RETRY)
                 || name.startsWith(Names.DEAD_LETTERS)
                 || topics.isSystem(name)
                 || !placesByKey(topics.find(name)));
-        return found;
+        return new Demand(found, presumed, byGroup);
+    }
+
+    /**
+     * The topics that need order.
+     *
+     * @param presumed those that need it only because a group has yet to start
+     * @param byGroup the topics of each group that asks for order
+     */
+    record Demand(Set<String> topics, Set<String> presumed, Map<String, Set<String>> byGroup) {
+        /** A report on a single topic also needs the groups that have started in the others. */
+        GetSlots.Readers groupsOf(String topic, boolean isSingle) {
+            return new GetSlots.Readers(
+                    hashesOf(own -> own.isEmpty() && presumed.contains(topic)),
+                    hashesOf(own -> isSingle ? !own.isEmpty() : own.contains(topic)));
+        }
+
+        private List<Long> hashesOf(Predicate<Set<String>> byTopics) {
+            return byGroup.entrySet().stream()
+                    .filter(group -> byTopics.test(group.getValue()))
+                    .map(group -> GetSlots.Readers.hashOf(group.getKey()))
+                    .toList();
+        }
+    }
+
+    /** The groups that ask for order and have offsets in a topic. */
+    List<String> groupsWithOrder(String topic) {
+        return offsets.groupsOf(topic).stream()
+                .filter(name -> Stream.ofNullable(groups.find(name)).anyMatch(queues::asksForOrder))
+                .toList();
     }
 
     private boolean isUnread(String topic) {

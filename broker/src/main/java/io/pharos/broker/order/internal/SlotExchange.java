@@ -65,6 +65,9 @@ public final class SlotExchange {
         volatile long publishedNanos;
         volatile long publishedVersion;
 
+        /** The last stages of the broker groups that have given up all their slots, by consumer group. */
+        volatile Map<String, Map<String, List<Long>>> formerStages = Map.of();
+
         /** When the slots end; null unless this group has some, and accepts no writes. */
         volatile @Nullable Long closingNanos;
     }
@@ -172,12 +175,18 @@ public final class SlotExchange {
         gate.behind().remove(topic);
         own.lastNanos = context.clock().monotonicNanos();
         own.lastVersion = table.latest(topic).version();
-        CompletableFuture<?> unused = peers.exchange(
-                        new ExchangeSlots(topic, own.lastVersion, String.join(",", groups)))
+        Set<String> former = table.formerOwners(topic);
+        Set<String> asked = new HashSet<>(groups);
+        if (!former.isEmpty() && hasSlots(table.latest(topic))) {
+            // A former owner may be stopped before a reader arrives at the barrier.
+            asked.addAll(readers.groupsWithOrder(topic));
+        }
+        CompletableFuture<?> unused = peers.exchange(new ExchangeSlots(topic, own.lastVersion, String.join(",", asked)))
                 .thenComposeAsync(
                         responses -> {
                             own.peers = Map.copyOf(responses);
-                            openBarriers(topic, groups, responses);
+                            openBarriers(topic, groups, own);
+                            rememberStages(asked, former, own);
                             return log.isMaster()
                                     ? isFenced(topic)
                                             .thenComposeAsync(
@@ -200,13 +209,29 @@ public final class SlotExchange {
         return hasSlots(table.latest(topic)) ? peers.isFenced(topic) : CompletableFuture.completedFuture(false);
     }
 
-    private void openBarriers(String topic, Set<String> groups, Map<String, SlotPeers.Response> responses) {
+    /** A consumer group's stages at each peer that has responded, and the last ones of the former owners that have not. */
+    private static Map<String, List<Long>> stagesOf(String group, Rounds own) {
+        Map<String, List<Long>> stages = new HashMap<>(own.formerStages.getOrDefault(group, Map.of()));
+        own.peers.forEach((broker, response) -> response.answer().progress().stream()
+                .filter(progress -> progress.group().equals(group))
+                .forEach(progress -> stages.put(broker, progress.stages())));
+        return stages;
+    }
+
+    private static void rememberStages(Set<String> groups, Set<String> formerOwners, Rounds own) {
+        Map<String, Map<String, List<Long>>> known = new HashMap<>();
+        groups.forEach(group -> known.put(group, stagesOf(group, own)));
+        known.values().forEach(stages -> stages.keySet().retainAll(formerOwners));
+        own.formerStages = known;
+    }
+
+    private void openBarriers(String topic, Set<String> groups, Rounds own) {
+        Set<String> responding = new HashSet<>(own.peers.keySet());
+        responding.add(peers.ownName());
         for (ExchangeSlots.Progress local : readers.answer(topic, groups).progress()) {
-            Map<String, List<Long>> stages = new HashMap<>(Map.of(peers.ownName(), local.stages()));
-            responses.forEach((broker, response) -> response.answer().progress().stream()
-                    .filter(progress -> progress.group().equals(local.group()))
-                    .forEach(progress -> stages.put(broker, progress.stages())));
-            barriers.update(topic, local.group(), stages);
+            Map<String, List<Long>> stages = stagesOf(local.group(), own);
+            stages.put(peers.ownName(), local.stages());
+            barriers.update(topic, local.group(), stages, responding);
         }
     }
 
@@ -291,7 +316,7 @@ public final class SlotExchange {
 
     /** Handles a tool's request. */
     public List<GetSlots.Status> report(GetSlots request) {
-        Set<String> ordered = readers.topicsReadInOrder(request.topic(), gate::getsKeys);
+        OrderedReaders.Demand demand = readers.demand(request.topic(), gate::getsKeys);
         String named = request.topic();
         if (named != null) {
             // A tool that prepares a move needs to know the present peers.
@@ -299,17 +324,17 @@ public final class SlotExchange {
         }
         return (named == null
                         ? Stream.of(
-                                        ordered.stream(),
+                                        demand.topics().stream(),
                                         table.topics().stream(),
                                         readers.topics().all().keySet().stream().filter(readers::deduplicates))
                                 .flatMap(topics -> topics)
                                 .distinct()
                         : Stream.of(named))
-                .map(topic -> statusOf(topic, ordered.contains(topic)))
+                .map(topic -> statusOf(topic, demand.topics().contains(topic), demand.groupsOf(topic, named != null)))
                 .toList();
     }
 
-    private GetSlots.Status statusOf(String topic, boolean isReadInOrder) {
+    private GetSlots.Status statusOf(String topic, boolean isReadInOrder, GetSlots.Readers groups) {
         Cut cut = table.latest(topic);
         Rounds own = rounds.getOrDefault(topic, new Rounds());
         Set<GetSlots.Placement> producers = new TreeSet<>(gate.producersOf(topic));
@@ -325,6 +350,7 @@ public final class SlotExchange {
                 cut.move().to(),
                 own.publishedVersion == cut.version() ? cut.phase() : GetSlots.Phase.CUT,
                 isReadInOrder,
+                groups,
                 readers.deduplicates(topic),
                 List.copyOf(own.peers.keySet()),
                 List.copyOf(producers),

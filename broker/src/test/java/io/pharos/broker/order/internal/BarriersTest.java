@@ -10,6 +10,7 @@ import io.pharos.testkit.ManualClock;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A master's record of a move can take effect long after it has read the ends of its queues. */
@@ -40,9 +41,9 @@ class BarriersTest {
 
         apply(cut.opened(List.of(20L)));
         assertThat(barriers.limit(QUEUE, 15, 30)).isEqualTo(20);
-        barriers.update("orders", "billing", Map.of("a", List.of(FINISHED - 1)));
+        barriers.update("orders", "billing", Map.of("a", List.of(FINISHED - 1)), Set.of("a"));
         assertThat(barriers.limit(QUEUE, 20, 30)).isEqualTo(20);
-        barriers.update("orders", "billing", Map.of("a", List.of(FINISHED)));
+        barriers.update("orders", "billing", Map.of("a", List.of(FINISHED)), Set.of("a"));
         assertThat(barriers.limit(QUEUE, 20, 30)).isEqualTo(30);
     }
 

@@ -5,7 +5,10 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +50,31 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
             Slots slots,
             Phase phase,
             boolean readInOrder,
+            Readers readers,
             boolean deduplicates,
             List<String> peers,
             List<Placement> producers,
-            List<Wait> waits) {}
+            List<Wait> waits) {
+        /** This status without a presumption of order that the groups which have started anywhere disprove. */
+        public Status given(Set<Long> started) {
+            return readers.expected.isEmpty() || !started.containsAll(readers.expected)
+                    ? this
+                    : new Status(topic, slots, phase, false, readers, deduplicates, peers, producers, waits);
+        }
+    }
+
+    /**
+     * Consumer groups that ask for order. The caller may have no right to their names, so it gets hashes.
+     *
+     * @param expected those that have read nothing at this broker, if the topic counts as read in order only because of them
+     * @param started some that have read at this broker; a response has all of them
+     */
+    public record Readers(List<Long> expected, List<Long> started) {
+        public static long hashOf(String group) {
+            return UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8))
+                    .getMostSignificantBits();
+        }
+    }
 
     /** A group gets no newer messages of a queue until it has finished the older ones in another. */
     public record Wait(String group, int queueId, Slots.Place source, boolean sourceResponds, long seconds) {
