@@ -2,7 +2,7 @@
 declare namespace Api {
     type Outcome = { target: string; ok: boolean; detail: string };
     type Report<T> = T & { failures: Outcome[] };
-    type Change = { outcomes: Outcome[] };
+    type Change = { outcomes: Outcome[]; warnings?: string[] };
     type User = { name: string | null; role: "viewer" | "operator"; clusterUser?: true; proxied?: true };
 
     type Stats = {

@@ -189,6 +189,22 @@ class ApiTest {
     }
 
     @Test
+    void changeReportsItsOwnWarnings(@TempDir Path directory) throws Exception {
+        try (TestCluster own = new TestCluster(directory)) {
+            own.startBroker("broker-a", Map.of());
+            ApiClient console = new ApiClient(own.startConsole());
+
+            assertThat(console.expect(200, "POST", "/topics", "{'name':'orders','attributes':'message.type=FIFO'}")
+                            .get("warnings")
+                            .toString())
+                    .contains("raises the feature level");
+            assertThat(console.expect(200, "POST", "/topics", "{'name':'plain'}")
+                            .get("warnings"))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void configurationIsEdited() throws Exception {
         api.expect(200, "PATCH", "/brokers/broker-a/config", "{'key':'fileReservedTime','value':'12'}");
 

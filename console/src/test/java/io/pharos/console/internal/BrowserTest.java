@@ -165,6 +165,20 @@ class BrowserTest {
     }
 
     @Test
+    void showsTheWarningOfAChangeUntilItIsClosed() {
+        open("/topics");
+        button("Create topic").click();
+        field("Name").fill("orders");
+        field("Attributes").fill("message.type=FIFO");
+        button("Create").click();
+        assertThat(page).hasURL(url + "/topics/orders");
+        assertThat(page.getByText("raises the feature level")).isVisible();
+
+        button("Close").click();
+        assertThat(page.getByText("raises the feature level")).isHidden();
+    }
+
+    @Test
     void createsAnOrderedGroupAndEditsIt() {
         open("/groups");
         button("Create group").click();

@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.drain;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The result of one check of a draining broker.
@@ -14,4 +15,14 @@ public record DrainStatus(
         List<Blocker> blockers,
         List<String> warnings,
         long handedOver,
-        long maxLateSeconds) {}
+        long maxLateSeconds) {
+    public DrainStatus withWarnings(List<String> more) {
+        return new DrainStatus(
+                broker,
+                safeToStop,
+                blockers,
+                Stream.concat(warnings.stream(), more.stream()).distinct().toList(),
+                handedOver,
+                maxLateSeconds);
+    }
+}

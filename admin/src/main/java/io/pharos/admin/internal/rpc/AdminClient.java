@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
 
 /** Sends blocking requests, singly or in parallel. Thread-safe. Failures are {@link AdminException}s. */
 public final class AdminClient implements AutoCloseable {
+    private static final ThreadLocal<@Nullable List<String>> COLLECTED_WARNINGS = new ThreadLocal<>();
     private static final Logger LOG = LoggerFactory.getLogger(AdminClient.class);
     private static final int PARALLELISM = 16;
 
@@ -180,6 +181,22 @@ public final class AdminClient implements AutoCloseable {
     /** Tells the operator of a consequence that does not stop an operation. */
     public void warn(String text) {
         warnings.accept(text);
+        Optional.ofNullable(COLLECTED_WARNINGS.get()).ifPresent(collected -> collected.add(text));
+    }
+
+    /** Runs a task, and also adds the warnings that any client gives on this thread to a list. */
+    public static <T, E extends Exception> T collectingWarnings(List<String> collected, Task<T, E> task) throws E {
+        COLLECTED_WARNINGS.set(collected);
+        try {
+            return task.run();
+        } finally {
+            COLLECTED_WARNINGS.remove();
+        }
+    }
+
+    /** See {@link #collectingWarnings}. */
+    public interface Task<T, E extends Exception> {
+        T run() throws E;
     }
 
     public boolean leavesOut(String broker) {

@@ -17,11 +17,13 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.console.internal.http.ApiException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,7 +106,8 @@ final class Drains implements AutoCloseable {
         Observer observer = observers.get(
                 broker.ref(),
                 ref -> observer(
-                        new Drain(new BrokerClient(client, ref), new IgnoredByDrain(broker).addTo(DEFAULT_OPTIONS)),
+                        new Drain(new BrokerClient(client, ref), new IgnoredByDrain(broker).addTo(DEFAULT_OPTIONS))
+                                ::inspect,
                         fences,
                         null));
         return new View(false, observer.status().get(), observer.problem());
@@ -141,8 +144,8 @@ final class Drains implements AutoCloseable {
         }
     }
 
-    private Observer observer(Drain drain, Set<FenceAdmin.Fence> fences, @Nullable String problem) {
-        return new Observer(new Snapshot<>(client.clock(), Duration.ofSeconds(1), drain::inspect), fences, problem);
+    private Observer observer(Supplier<DrainStatus> check, Set<FenceAdmin.Fence> fences, @Nullable String problem) {
+        return new Observer(new Snapshot<>(client.clock(), Duration.ofSeconds(1), check), fences, problem);
     }
 
     private Set<FenceAdmin.Fence> fencesOn(BrokerClient broker) {
@@ -159,6 +162,7 @@ final class Drains implements AutoCloseable {
 
     private final class Job {
         private final Thread thread;
+        private final List<String> warnings = new ArrayList<>();
         private volatile @Nullable DrainStatus status;
         private volatile boolean cancelled;
 
@@ -170,7 +174,8 @@ final class Drains implements AutoCloseable {
         private void run(BrokerClient broker, Drain drain, Duration deadline) {
             String problem = null;
             try {
-                if (!drain.run(deadline, this::progress).safeToStop()) {
+                if (!AdminClient.collectingWarnings(warnings, () -> drain.run(deadline, this::progress))
+                        .safeToStop()) {
                     problem = "the deadline has passed; run the drain again, or undo it";
                 }
             } catch (CancellationException | InterruptedException stopped) {
@@ -184,7 +189,9 @@ final class Drains implements AutoCloseable {
                         problem == null ? "safe to stop" : problem);
                 try {
                     if (!thread.isInterrupted()) {
-                        observers.put(broker.ref(), observer(drain, fencesOn(broker), problem));
+                        observers.put(
+                                broker.ref(),
+                                observer(() -> drain.inspect().withWarnings(warnings), fencesOn(broker), problem));
                     }
                 } finally {
                     running.remove(broker.name());
@@ -194,7 +201,7 @@ final class Drains implements AutoCloseable {
 
         /** Cancels between steps, so that no request of the drain arrives after the undo. */
         private void progress(DrainStatus latest) {
-            status = latest;
+            status = latest.withWarnings(warnings);
             if (cancelled) {
                 throw new CancellationException();
             }

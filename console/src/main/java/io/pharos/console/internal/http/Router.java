@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.pharos.admin.internal.json.ResultJson;
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.console.internal.auth.Role;
@@ -13,6 +14,7 @@ import io.pharos.console.internal.auth.Sessions.User;
 import io.pharos.console.internal.auth.SignIn;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,10 +80,10 @@ public final class Router {
                 if (user.role() != Role.OPERATOR) {
                     throw new ApiException(403, null, "a viewer cannot make changes; log in as an operator");
                 }
-                List<Outcome> outcomes = ApiException.requireSuccess(
-                        Objects.requireNonNull(routes.changes.get(route)).apply(input), null);
+                List<String> warnings = new ArrayList<>();
+                List<Outcome> outcomes = change(Objects.requireNonNull(routes.changes.get(route)), input, warnings);
                 Audit.log(context, user.name(), input, 200, targets(outcomes));
-                respond(context, Map.of("outcomes", outcomes, "missing", routes.missing.get()));
+                respond(context, Map.of("outcomes", outcomes, "missing", routes.missing.get(), "warnings", warnings));
             } catch (RuntimeException failure) {
                 ApiException error = translate(failure, context);
                 Audit.log(context, user.name(), input, error.status(), "failed");
@@ -90,6 +92,10 @@ public final class Router {
                 routes.afterChange.run();
             }
         });
+    }
+
+    private static List<Outcome> change(Function<Input, List<Outcome>> handler, Input input, List<String> warnings) {
+        return ApiException.requireSuccess(AdminClient.collectingWarnings(warnings, () -> handler.apply(input)), null);
     }
 
     private static Object withMissing(Routes routes, Object body) {

@@ -54,7 +54,10 @@ export async function request(method, path, body) {
  */
 export async function change(method, path, body) {
     try {
-        return await request(method, path, body);
+        /** @type {Api.Change} */
+        const result = await request(method, path, body);
+        if (result.warnings?.length) dispatchEvent(new CustomEvent("pharos:warnings", { detail: result.warnings }));
+        return result;
     } finally {
         refresh();
     }

@@ -212,6 +212,7 @@ export const chinese = {
     "Client ID": "客户端 ID",
     "Clients get a route": "客户端可获得路由",
     Close: "关闭",
+    "The change has consequences": "此次变更有以下影响",
     Cluster: "集群",
     Clustering: "集群消费",
     committed: "已提交",

@@ -8,6 +8,7 @@ import { navigate, segments } from "../router.js";
 import { Dialog } from "./dialog.js";
 import { icon } from "./icons.js";
 import { Toast } from "./toast.js";
+import { ChangeWarnings } from "./warnings.js";
 
 /** @returns {{name: import("./icons.js").IconName, href: string, key: string, label: string}[]} */
 const sections = () => [
@@ -124,7 +125,7 @@ export function Shell({ children }) {
                     ),
             ),
         ),
-        el("main", { ref: main, tabIndex: -1 }, children),
+        el("main", { ref: main, tabIndex: -1 }, h(ChangeWarnings, null), children),
         help && h(Dialog, { title: t("Keyboard shortcuts"), onClose: () => setHelp(false) }, shortcutList()),
         h(Toast, null),
     );
