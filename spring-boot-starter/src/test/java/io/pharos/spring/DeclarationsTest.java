@@ -80,6 +80,7 @@ class DeclarationsTest extends StarterFixture {
             try (Broker unused = Broker.start(second, Clock.system())) {
                 await().until(() -> servers.client().queues("SELF_TEST_TOPIC").size() == 2);
                 admin.topics().create(topic, 1);
+                admin.groups().create("earlier", 3, Map.of());
             }
             await().untilAsserted(() -> assertThatThrownBy(admin.topics()::list).hasMessageContaining("broker-b"));
             ApplicationContextRunner runner =
@@ -88,7 +89,15 @@ class DeclarationsTest extends StarterFixture {
             runner.withBean(
                             DeclaredTopic.class,
                             () -> DeclaredTopic.named("missing").withQueues(1))
+                    .withBean(
+                            DeclaredGroup.class,
+                            () -> DeclaredGroup.named("earlier").withMaxRetries(9))
                     .run(context -> assertThat(context).hasNotFailed());
+            assertThat(servers.client()
+                            .groupSettings("earlier", List.of())
+                            .orElseThrow()
+                            .retryMaxTimes())
+                    .isEqualTo(9);
             runner.withBean(
                             DeclaredTopic.class,
                             () -> DeclaredTopic.named(topic).withQueues(1))

@@ -56,7 +56,7 @@ final class GroupDeclaration {
         } catch (AdminFailure refused) {
             // While a broker group is down, nobody can list the groups, but an update still succeeds.
             if (refused.reason() == AdminFailure.Reason.INVALID_ARGUMENT
-                    || !exists().orElse(changesDelivery(declared))) {
+                    || !exists().orElse(setsRetries || changesDelivery(declared))) {
                 throw refused;
             }
             update();
