@@ -3,7 +3,10 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.broker.access.internal.feature.AccessFeature;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -277,6 +281,39 @@ class AccessCommandsTest {
             assertThat(cluster.fails("kv put PHAROS_CHANGED_" + other + as("team")))
                     .contains("User:team has no permission");
         }
+    }
+
+    @Test
+    void teamThatFillsTheNotesLeavesAReserveForTheOthers() throws Exception {
+        secure("a", "b");
+        for (String team : List.of("shop", "bank")) {
+            admin("user create " + team + " --secret-file " + privateFile(team, team + "-secret"));
+            privateFile(
+                    team + ".json",
+                    "{\"credentials\": [{\"accessKey\": \"%s\", \"secretKey\": \"%s-secret\"}]}".formatted(team, team));
+            admin("acl grant " + team + " All Group:" + team + "-*");
+            admin("group create " + team + "-jobs");
+        }
+        cluster.stopBroker("b");
+        Files.writeString(
+                directory.resolve("ns0/kvConfig.json"),
+                IntStream.range(0, 1_000)
+                        .mapToObj(i -> "\"TOPIC:shop-old" + i + "\":\"1\"")
+                        .collect(Collectors.joining(",", "{\"configTable\":{\"PHAROS_CHANGED_b\":{", "}}}")));
+        cluster.restartNameServer(0, List.of(SECURED[0], SECURED[3]));
+        AdminClient shop = cluster.newClient().signedBy(new Credential("shop", "shop-secret"));
+        for (int i = 0; i < 100; i++) {
+            shop.call(cluster.addresses(), new PutKvConfig("PHAROS_CHANGED_b", "GROUP:shop-" + i, "1"));
+        }
+
+        assertThat(cluster.expect(0, "group pause shop-jobs" + as("shop")).err())
+                .contains("start b only while another broker group runs");
+        assertThat(cluster.expect(0, "group pause bank-jobs" + as("bank")).err())
+                .doesNotContain("warning");
+        assertThat(admin("kv list PHAROS_CHANGED_b"))
+                .contains("GROUP:bank-jobs")
+                .doesNotContain("GROUP:shop-jobs");
+        cluster.ok("kv put PHAROS_CHANGED_b GROUP:shop-0 2" + as("shop"));
     }
 
     @Test

@@ -234,7 +234,7 @@ public final class NameServerRequestTable {
             add(table, SetFence.SPEC, SetFence::brokerName, fences::set);
             add(table, LiftFence.SPEC, LiftFence::brokerName, fences::lift);
             add(table, ChangeBrokerRoster.SPEC, ChangeBrokerRoster::brokerName, answering(membership::change));
-            table.on(admin, PutKvConfig.SPEC, check.before(admin, notes::of, answering(store::put)));
+            table.on(admin, PutKvConfig.SPEC, notes.checked(check, admin, store));
             add(table, DeleteKvConfig.SPEC, request -> null, answering(store::delete));
             add(table, UpdateNamesrvConfig.SPEC, request -> null, answering(settings::update));
             return table;

@@ -1,26 +1,71 @@
 package io.pharos.nameserver.handler;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.pharos.nameserver.internal.RosterService;
 import io.pharos.nameserver.kv.KvStore;
+import io.pharos.protocol.auth.Signatures;
+import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.protocol.route.Names;
+import io.pharos.remoting.Handler;
+import io.pharos.server.internal.OperatorCheck;
 import io.pharos.server.internal.OperatorCheck.Target;
+import java.util.Collections;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a user that may change a topic or group note that change for a broker group that is down. See {@link NoteKeys#changed}. */
-record NoteTargets(KvStore kv, RosterService roster) {
-    /** Such a user must not fill the store. */
-    private static final int MAX_NOTES = 1_000;
+/** Lets a user that may change a topic or group note that change for a broker group that is down. See {@link NoteKeys#changed}. Thread-safe. */
+final class NoteTargets {
+    /** Such users must not fill the store. */
+    private static final int MAX_NOTES = 2_000;
 
-    Target of(PutKvConfig request) {
+    /** The notes above this number are a reserve, so that one user cannot take all. */
+    private static final int RESERVE_START = 1_000;
+
+    private static final int RESERVE_PER_USER = 100;
+
+    private final KvStore kv;
+    private final RosterService roster;
+
+    /** The keys in the reserve since this server's start, by namespace, each with its user. */
+    private final Map<String, Map<String, String>> reserves = new ConcurrentHashMap<>();
+
+    NoteTargets(KvStore kv, RosterService roster) {
+        this.kv = kv;
+        this.roster = roster;
+    }
+
+    /** Puts the check before the store. A note counts only after the check has verified its user. */
+    Handler<PutKvConfig> checked(OperatorCheck check, Executor admin, KvHandlers store) {
+        return (request, exchange) -> {
+            String user = requireNonNullElse(exchange.command().ext().get(Signatures.ACCESS_KEY), "");
+            Target target = targetOf(request, user);
+            Handler<PutKvConfig> put = Handler.answering((same, verified) -> {
+                Map<String, String> before = notesOf(request);
+                Reply reply = store.put(request, verified);
+                if (before.size() < RESERVE_START) {
+                    reserves.remove(request.namespace());
+                } else if (target.topic() != null && !before.containsKey(request.key())) {
+                    reserves.computeIfAbsent(request.namespace(), name -> new ConcurrentHashMap<>())
+                            .put(request.key(), user);
+                }
+                return reply;
+            });
+            return check.before(admin, same -> target, put).handle(request, exchange);
+        };
+    }
+
+    private Target targetOf(PutKvConfig request, String user) {
         String topic = topicOf(request.key());
         if (topic == null
                 || Names.topicProblem(topic) != null
                 || !request.value().matches("[0-9]{1,15}")
-                || !fits(request)) {
+                || !fits(request, user)) {
             return Target.EVERYTHING;
         }
         return roster.missing().stream()
@@ -30,9 +75,15 @@ record NoteTargets(KvStore kv, RosterService roster) {
                 .orElse(Target.EVERYTHING);
     }
 
-    private boolean fits(PutKvConfig request) {
-        Map<String, String> notes = kv.namespace(request.namespace()).orElse(Map.of());
-        return notes.size() < MAX_NOTES || notes.containsKey(request.key());
+    private Map<String, String> notesOf(PutKvConfig request) {
+        return kv.namespace(request.namespace()).orElse(Map.of());
+    }
+
+    private boolean fits(PutKvConfig request, String user) {
+        Map<String, String> notes = notesOf(request);
+        int used = Collections.frequency(
+                reserves.getOrDefault(request.namespace(), Map.of()).values(), user);
+        return notes.containsKey(request.key()) || notes.size() < (used < RESERVE_PER_USER ? MAX_NOTES : RESERVE_START);
     }
 
     /** A retry topic has the rights of its group. */

@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
@@ -75,15 +76,14 @@ public record GroupNotes(Roster members, String broker) {
                         .forEach(key -> members.client().call(address, new DeleteKvConfig(namespace, key))));
     }
 
-    /** Adds or replaces a note, or warns if the namespace is full. */
+    /** Adds or replaces a note, or throws if the namespace is full. */
     void put(String namespace, String key, long millis, int maxNotes) {
         String value = Long.toString(millis);
         change(namespace, (address, table) -> {
             if (table.size() >= maxNotes && !table.containsKey(key)) {
-                members.client()
-                        .warn(broker + " has missed more changes than name server " + address
-                                + " records; start it only while another broker group runs, so that it gets this one");
-            } else if (!value.equals(table.get(key))) {
+                throw AdminException.rejected(address + " already has " + table.size() + " changes for that group");
+            }
+            if (!value.equals(table.get(key))) {
                 members.client().call(address, new PutKvConfig(namespace, key, value));
             }
         });

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
-import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
@@ -31,7 +30,7 @@ import java.util.stream.Stream;
 final class ReturnGuard {
 
     /** A group that never returns must not fill the store. Users do not count, because their revocation must reach it. */
-    private static final int MAX_NOTES = 1_000;
+    private static final int MAX_NOTES = 2_000;
 
     private final ChangePlan plan;
     private final ClusterCatalog catalog;
@@ -128,12 +127,7 @@ final class ReturnGuard {
                 notes.clearRemovals();
             }
             if (catchesUp && subject != null) {
-                CatalogKind kind = sharing.kinds().iterator().next();
-                notes.put(
-                        NoteKeys.changed(name),
-                        NoteKeys.of(kind, subject),
-                        catalog.millis(),
-                        revokes ? Integer.MAX_VALUE : MAX_NOTES);
+                noteChanged(notes, NoteKeys.of(sharing.kinds().iterator().next(), subject));
                 noted.add(name);
             } else if (!catchesUp && (revokes || removes)) {
                 notes.put(NoteKeys.earlier(name), NoteKeys.INCOMPLETE, 0, Integer.MAX_VALUE);
@@ -154,6 +148,22 @@ final class ReturnGuard {
                         unnoted.isDenial(),
                         name + " is away, and keeps its messages if it returns, because " + unnoted.detail()));
             }
+        }
+    }
+
+    /** Only a revocation fails without its note. */
+    private void noteChanged(GroupNotes notes, String key) {
+        String name = notes.broker();
+        try {
+            notes.put(NoteKeys.changed(name), key, catalog.millis(), revokes ? Integer.MAX_VALUE : MAX_NOTES);
+        } catch (AdminException failure) {
+            if (revokes) {
+                throw failure;
+            }
+            plan.client()
+                    .warn("start " + name
+                            + " only while another broker group runs, because a name server has not recorded that it lacks this change: "
+                            + failure.getMessage());
         }
     }
 
