@@ -18,6 +18,7 @@ import io.pharos.client.consumer.PushConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.PopCodes;
@@ -451,22 +452,25 @@ class LanesTest {
     @Test
     void removingTheBaseGroupByHandKeepsWhatTheChangeDoesNotReplace(@TempDir Path directory) throws IOException {
         cluster.ok("group create manual --attribute key.max.inflight=4");
-        List<String> lanes = List.of("manual-plain", "manual-ordered", "manual-applied");
+        List<String> lanes = List.of("manual-mqadmin", "manual-plain", "manual-ordered", "manual-applied");
         lanes.forEach(
                 name -> cluster.ok("group create " + name + " --attribute lane.of=manual --attribute lane.percent=5"));
         cluster.ok("group pause manual");
         String detach = "group update --remove-attribute lane.of --remove-attribute lane.percent ";
 
+        brokers.forEach(broker -> broker.call(new CreateGroup(
+                broker.groups().get("manual-mqadmin").withAttributes(Map.of("-lane.of", "", "-lane.percent", "")))));
         cluster.ok(detach + "manual-plain");
         cluster.ok(detach + "manual-ordered --ordered");
         cluster.ok("apply -f "
                 + Files.writeString(directory.resolve("cluster.yaml"), "groups: {manual-applied: {attributes: {}}}"));
 
         Map<String, String> paused = Map.of("consume.paused", "true");
+        Map<String, String> limited = Map.of("consume.paused", "true", "key.max.inflight", "4");
         for (BrokerClient broker : brokers) {
             assertThat(lanes)
                     .map(name -> broker.groups().get(name).attributes())
-                    .isEqualTo(List.of(Map.of("consume.paused", "true", "key.max.inflight", "4"), paused, paused));
+                    .isEqualTo(List.of(limited, limited, paused, paused));
         }
     }
 

@@ -7,6 +7,7 @@ import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.handler.internal.ChangePolicy;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.request.internal.CatalogConnection;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateGroups;
@@ -24,6 +25,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.DeleteGroups;
+import io.pharos.protocol.internal.options.LanePromotion;
 import io.pharos.protocol.internal.view.GroupPreview;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
@@ -86,8 +88,14 @@ public final class GroupHandlers {
     }
 
     private Reply put(List<GroupConfig> wanted, Exchange exchange) {
+        boolean isExact = CatalogConnection.isSenderOf(exchange)
+                || exchange.command().ext().get(LanePromotion.EXACT_FIELD) != null;
         List<Groups.Change> stored = groups.putAll(
-                wanted,
+                isExact
+                        ? wanted
+                        : wanted.stream()
+                                .map(group -> LanePromotion.addTo(group, groups::find))
+                                .toList(),
                 changes ->
                         policy.check(exchange, changes.size(), changes.stream().anyMatch(one -> one.before() != null)));
         for (Groups.Change change : stored) {

@@ -23,10 +23,8 @@ import io.pharos.protocol.internal.group.GetLanes.Row;
 import io.pharos.protocol.internal.group.GetLanes.State;
 import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.lane.LaneSettings;
-import io.pharos.protocol.internal.options.Conflict;
 import io.pharos.protocol.internal.options.GroupDraft;
-import io.pharos.protocol.internal.options.Option;
-import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.internal.options.LanePromotion;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -142,17 +140,9 @@ public record LaneAdmin(AdminClient client) {
         Map<String, String> attributes = new TreeMap<>();
         tables.values().forEach(groups -> {
             GroupConfig own = groups.get(lane);
-            if (own == null) {
-                return;
+            if (own != null) {
+                attributes.putAll(LanePromotion.keptAfter(own, groups::get, change.preview(own)));
             }
-            Map<String, String> inherited =
-                    new TreeMap<>(LaneInheritance.keptBy(own, groups::get).attributes());
-            inherited.entrySet().removeAll(own.attributes().entrySet());
-            if (Conflict.among(Option.of(change.preview(own.withAttributes(inherited))))
-                    .isPresent()) {
-                inherited.keySet().retainAll(Set.of(GroupPause.ATTRIBUTE));
-            }
-            attributes.putAll(inherited);
         });
         attributes.keySet().removeAll(change.removed());
         attributes.putAll(change.attributes());

@@ -7,8 +7,10 @@ import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.options.Conflict;
 import io.pharos.protocol.internal.options.GroupDraft;
+import io.pharos.protocol.internal.options.LanePromotion;
 import io.pharos.protocol.internal.options.Option;
 import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.ArrayList;
@@ -111,6 +113,8 @@ final class GroupPlanner {
     }
 
     private Change changeOf(Update update) {
+        boolean endsLane = LaneSettings.leavesBase(update.existing, update.after);
+        CreateGroup request = new CreateGroup(update.request);
         return new Change(
                 update.existing == null ? Change.Kind.CREATE : Change.Kind.UPDATE,
                 new Target(CatalogKind.GROUP, update.after.name()),
@@ -119,7 +123,11 @@ final class GroupPlanner {
                 false,
                 () -> LaneAdmin.whileHandingBack(
                         broker.broker(),
-                        LaneSettings.leavesBase(update.existing, update.after),
-                        () -> broker.broker().call(new CreateGroup(update.request))));
+                        endsLane,
+                        () -> broker.broker()
+                                .call(
+                                        endsLane
+                                                ? Networks.withField(request, LanePromotion.EXACT_FIELD, "true")
+                                                : request)));
     }
 }

@@ -265,7 +265,7 @@ final class CrossingRun {
             case ADD_LANE -> addLane(100);
             case CLOSE_LANE -> new LaneAdmin(world.admin()).setClosed(Scope.ALL, LANE, true);
             case OPEN_LANE -> openLane();
-            case DETACH_LANE -> remove(LANE, "lane.", null);
+            case DETACH_LANE -> step.way() == Way.POP ? detachLikeMqadmin() : remove(LANE, "lane.", null);
             case PROMOTE_LANE -> new LaneAdmin(world.admin()).promote(Scope.ALL, LANE);
             case DELETE_LANE -> groups().delete(null, LANE);
             case DELETE_BASE -> groups().delete(null, BASE);
@@ -288,6 +288,22 @@ final class CrossingRun {
                 .keySet());
         names.removeIf(name -> !name.startsWith(prefix));
         return groups().update(Scope.ALL, group, new GroupChange(null, ordered, Map.of(), names));
+    }
+
+    /** {@code mqadmin} sends each broker only the removals. */
+    private List<Outcome> detachLikeMqadmin() {
+        for (String name : world.cluster.running()) {
+            GroupConfig lane = configs(name).get(LANE);
+            if (lane != null) {
+                Map<String, String> edits = new TreeMap<>();
+                lane.attributes().keySet().stream()
+                        .filter(key -> key.startsWith("lane."))
+                        .forEach(key -> edits.put("-" + key, ""));
+                BrokerClient broker = world.cluster.stores().master(name);
+                LaneAdmin.whileHandingBack(broker, true, () -> broker.putGroup(lane.withAttributes(edits)));
+            }
+        }
+        return List.of();
     }
 
     private List<Outcome> resend(String group) {
