@@ -50,6 +50,18 @@ final class GroupCursors {
         return end - cursor(id) + (lease == null ? 0 : lease.slots().size());
     }
 
+    /** The same without the messages before {@code first}, which are deleted. */
+    long lag(int id, long first, long end) {
+        if (first <= committed(id)) {
+            return lag(id, end);
+        }
+        LiteLease lease = lease(id);
+        long held = lease == null
+                ? 0
+                : lease.slots().stream().filter(slot -> slot.offset() >= first).count();
+        return end - Math.max(first, cursor(id)) + held;
+    }
+
     @Nullable
     LiteLease lease(int id) {
         return leases.get(id);

@@ -3,6 +3,7 @@ package io.pharos.broker.lite.internal;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -14,6 +15,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Adds up the lite topics of one parent. Runs on the loop. */
 final class LiteCensus {
+    /** A search of the index may wait for the disk, and delays pops. */
+    private static final int MAX_SEARCHES = 1_000;
+
+    private final LiteState state;
     private final Parent parent;
 
     private final Set<String> wildcards;
@@ -22,9 +27,11 @@ final class LiteCensus {
     private final Map<String, long[]> lags = new TreeMap<>();
     private final Set<String> unbound = new HashSet<>();
     private long unread;
+    private int searches;
 
     private LiteCensus(LiteContext context, ListLiteTopics request) {
         this.request = request;
+        state = context.state();
         parent = context.state().view(request.topic());
 
         wildcards = new HashSet<>(LiteExpiry.wildcardsOf(context, request.topic()));
@@ -73,20 +80,45 @@ final class LiteCensus {
         for (Map.Entry<String, long[]> total : lags.entrySet()) {
             GroupCursors group = parent.groups.get(total.getKey());
             if (wildcards.contains(total.getKey()) || (group != null && parent.reads(group, id))) {
-                long lag = group == null ? end : group.lag(id, end);
+                long lag = group == null
+                        ? end - firstStored(id, 0)
+                        : group.lag(id, firstStored(id, group.committed(id)), end);
                 total.getValue()[0] += lag;
                 slowest = Math.max(slowest, lag);
             }
         }
-        unread += slowest < 0 ? end : 0;
+        long unconsumed = slowest < 0 ? end - firstStored(id, 0) : slowest;
+        unread += slowest < 0 ? unconsumed : 0;
         String name = request.limit() == 0 ? null : parent.names.name(id);
         if (name != null && name.startsWith(request.prefix())) {
             int subscribers = 0;
             for (GroupCursors group : parent.groups.values()) {
                 subscribers += group.subscribers.clientsOf(name).size();
             }
-            listed.add(new ListLiteTopics.Name(
-                    name, end, slowest < 0 ? end : slowest, subscribers, parent.names.lastMillis(id)));
+            listed.add(new ListLiteTopics.Name(name, end, unconsumed, subscribers, parent.names.lastMillis(id)));
+        }
+    }
+
+    /** Skips the messages of a name that retention or a purge has deleted. In doubt, a message counts as stored. */
+    private long firstStored(int id, long from) {
+        LiteIndex index = parent.index();
+        long end = parent.names.end(id);
+        if (parent.names.tail(id) < index.first()) {
+            return end;
+        }
+        // A search would create the files of a deleted parent again.
+        if (index.first() == 0
+                || from >= end - 1
+                || searches == MAX_SEARCHES
+                || !parent.equals(state.parents().get(parent.topic))) {
+            return from;
+        }
+        searches++;
+        try {
+            IndexEntry first = index.ceiling(parent.names.tail(id), from);
+            return first == null ? end : first.offset();
+        } catch (IOException unreadable) {
+            return from;
         }
     }
 

@@ -220,8 +220,10 @@ public final class LiteQueries {
 
     private static Lag lagOf(Parent parent, GroupCursors group, int id) {
         IndexEntry first = entryAt(parent, id, group.committed(id));
-        return new Lag(
-                parent.names.name(id), group.lag(id, parent.names.end(id)), first == null ? -1 : first.storeMillis());
+        String name = parent.names.name(id);
+        return first == null
+                ? new Lag(name, 0, -1)
+                : new Lag(name, group.lag(id, first.offset(), parent.names.end(id)), first.storeMillis());
     }
 
     private static void groupInOne(LiteQuery query, Parent parent, JsonGenerator json) throws IOException {

@@ -310,6 +310,11 @@ class LiteServiceTest {
         world.unreadable = false;
         world.minOffset = 3;
         maintain();
+        assertThat(world.settled(new LiteAdmin(world.service).totals())
+                        .get(LiteWorld.TOPIC)
+                        .groups())
+                .singleElement()
+                .satisfies(group -> assertThat(group.lag()).isEqualTo(2));
         assertThat(pop()).as("the name is not read again at once").isEmpty();
         pass(Duration.ofSeconds(5));
 
