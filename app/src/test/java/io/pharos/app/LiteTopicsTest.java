@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.LiteConsumer;
-import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.UnavailableException;
@@ -91,19 +90,22 @@ class LiteTopicsTest {
         cluster.ok("consume chats -g audit --count 1");
         cluster.ok("group update audit --attribute lite.bind.topic=chats");
         cluster.ok("produce chats second --lite alice");
+        String forgetQueues = "group forget audit -t chats";
+        assertThat(cluster.ok("group list --min-lag 1")).contains("audit");
+        assertThat(drainStatus()).contains("group audit on chats", forgetQueues);
         cluster.ok("consume chats -g audit --lite alice --count 2");
+        assertThat(cluster.ok(forgetQueues + " -y")).contains("gives up 1 ");
         assertThat(cluster.ok("group list --min-lag 1")).contains("gateways").doesNotContain("audit");
         assertThat(drainStatus()).doesNotContain("audit");
-        PollConsumer puller = client.consumer("audit").subscribe("chats").startPolling();
-        try (puller) {
-            await().untilAsserted(() ->
-                    assertThat(cluster.ok("group list --min-lag 1")).contains("audit"));
-            assertThat(drainStatus()).contains("group audit on chats");
+        try (LiteConsumer audit = client.consumer("audit").startLite("chats")) {
+            audit.subscribe("alice");
+            assertThat(cluster.ok("lite list chats")).containsPattern("audit +0 ");
         }
 
         cluster.ok("topic update chats --attribute message.type=NORMAL");
         assertThat(cluster.ok("lite list chats")).containsPattern("gateways +1 ");
         assertThat(drainStatus()).contains("1 unconsumed in lite topics");
+        assertThat(cluster.run("doctor").out()).contains("cannot receive its 1 unconsumed");
         cluster.ok("topic update chats --attribute message.type=LITE");
 
         String forget = "group forget gateways -t chats";
@@ -117,6 +119,7 @@ class LiteTopicsTest {
         cluster.ok("topic update chats --attribute message.type=NORMAL");
         assertThat(drainStatus()).contains("1 unconsumed in lite topics", forget);
 
+        assertThat(cluster.run("doctor").out()).contains("1 unconsumed", forget);
         assertThat(cluster.ok(forget + " -y")).contains("gives up 1 ");
         assertThat(drainStatus() + cluster.run("doctor").out()).doesNotContain("gateways");
     }

@@ -74,6 +74,7 @@ class RemedyCoverageTest {
             Map.entry("MirrorChecks: mirror promote", "MirrorCommandsTest"),
             Map.entry("MirrorChecks: mirror recover", "MirrorCommandsTest"),
             Map.entry("MirrorChecks: mirror remove", "MirrorCommandsTest"),
+            Map.entry("PopChecks: topic update", "LiteTopicsTest"),
             Map.entry("ReplicationChecks: migrate", "MigrationCases"),
             Map.entry("ReplicationChecks: recover", "RecoveryProceduresTest"),
             Map.entry("SlotProblem: topic rebalance", "KeyMovesTest"),

@@ -24,7 +24,6 @@ record OffsetLag(Offsets offsets, Queues queues, Directory directory, LagFacts f
     @Override
     public Set<String> topicsOf(String group) {
         Set<String> topics = new TreeSet<>(offsets.topicsOf(group));
-        topics.removeIf(topic -> facts.readsOnlyLiteTopics(group, topic));
         topics.addAll(facts.sharedTopics(group));
         topics.addAll(retryTopicsOf(group));
         return topics;
@@ -72,6 +71,9 @@ record OffsetLag(Offsets offsets, Queues queues, Directory directory, LagFacts f
     @Override
     public boolean hasLeft(String group, String topic) {
         Set<String> subscribed = directory.subscribed(group);
+        if (subscribed.contains(topic) && facts.readsOnlyLiteTopics(group, topic)) {
+            return !offsets.of(group, topic).isEmpty();
+        }
         if (subscribed.isEmpty() || subscribed.contains(topic) || topic.equals(Names.RETRY + group)) {
             return false;
         }

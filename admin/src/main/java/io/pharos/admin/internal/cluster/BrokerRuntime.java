@@ -60,6 +60,11 @@ public record BrokerRuntime(KeyValues stats) {
                 .collect(Collectors.toSet());
     }
 
+    /** Whether a topic has lite topics although its type is no longer LITE. */
+    public boolean hasFormerLiteParents() {
+        return stats.has(RuntimeKeys.FORMER_LITE_PARENTS);
+    }
+
     public long bootMillis() {
         return stats.number("bootTimestamp");
     }

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.doctor;
 import static java.util.Objects.requireNonNull;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.group.GroupFinding;
 import io.pharos.admin.internal.group.PopMembers;
 import io.pharos.admin.internal.group.TopicKeys;
@@ -10,6 +11,7 @@ import io.pharos.admin.internal.topic.LiteTotals;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.lane.LaneInheritance;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,15 +55,37 @@ final class PopChecks {
     }
 
     private static List<Finding> leftParents(BrokerClient broker) {
-        return broker.topics().values().stream()
-                .filter(LiteTopics::isParent)
-                .flatMap(topic -> LiteTotals.leftGroups(broker, topic.name()).stream()
-                        .map(left -> new Finding(
-                                Finding.Check.LEFT_TOPIC,
-                                left.group(),
-                                broker + ": the group is no longer bound to topic " + topic.name() + ", where it has "
-                                        + left.lag() + " unconsumed messages",
-                                LiteTotals.remedyForLeft(left.group(), topic.name()))))
+        boolean hasFormer = broker.runtime().hasFormerLiteParents();
+        List<TopicConfig> candidates = broker.topics().values().stream()
+                .filter(topic -> LiteTopics.isParent(topic)
+                        || (hasFormer && ResourceNames.isUserTopic(topic.name(), broker.ref())))
                 .toList();
+        return broker.client().map(candidates, topic -> undeliverable(broker, topic)).values().stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Finding> undeliverable(BrokerClient broker, TopicConfig topic) {
+        String name = topic.name();
+        List<Finding> findings = new ArrayList<>();
+        LiteTotals.readIfParent(broker, topic).ifPresent(totals -> {
+            totals.left()
+                    .forEach(left -> findings.add(new Finding(
+                            Finding.Check.LEFT_TOPIC,
+                            left.group(),
+                            broker + ": the group is no longer bound to topic " + name + ", where it has " + left.lag()
+                                    + " unconsumed messages",
+                            LiteTotals.remedyForLeft(left.group(), name))));
+            totals.groups().stream()
+                    .filter(bound -> bound.lag() > 0 && !LiteTopics.isParent(topic))
+                    .forEach(bound -> findings.add(new Finding(
+                            Finding.Check.LEFT_TOPIC,
+                            bound.group(),
+                            broker + ": the group cannot receive its " + bound.lag()
+                                    + " unconsumed messages, because the type of topic " + name + " is no longer LITE",
+                            "run 'pharos topic update " + name
+                                    + " --attribute message.type=LITE', or delete the group")));
+        });
+        return findings;
     }
 }

@@ -47,7 +47,8 @@ final class ConsumerBacklog {
         this.retries = retries;
         this.broker = broker;
         this.options = options;
-        lite = new LiteBacklog(broker, options);
+        lite = new LiteBacklog(
+                broker, options, key -> subscriptionsByPeer.values().stream().anyMatch(peer -> peer.contains(key)));
     }
 
     /**
@@ -161,6 +162,9 @@ final class ConsumerBacklog {
                     + broker.name() + " --read-queues " + ranges.size() + "'";
         } else if (retrying.isPresent()) {
             hint = "; " + retrying.get();
+        } else if (key.topic().equals(groups.liteParents().get(key.group()))) {
+            hint = " in the parent's queues; consume them, or run 'pharos group forget " + key.group() + " -t "
+                    + key.topic() + "' if the group now reads only lite topics";
         } else if (members == null) {
             // Pop consumers send no heartbeats, so a group without members may be running.
             hint = "; the group is offline, or it pops: start it if it is stopped, or use --ignore-group "

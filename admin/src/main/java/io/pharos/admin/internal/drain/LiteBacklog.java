@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.group.GroupPauses;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.LiteTotals;
@@ -9,9 +10,10 @@ import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Finds the unconsumed messages of a draining broker's lite topics. The parent's consumer offsets do not show them. */
-record LiteBacklog(BrokerClient broker, DrainOptions options) {
+record LiteBacklog(BrokerClient broker, DrainOptions options, Predicate<GroupTopic> hasOffsetsOnPeer) {
     /**
      * Adds the blockers and warnings of a parent, and returns whether it has a lite group.
      *
@@ -72,8 +74,9 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
     }
 
     private boolean readsQueues(String group, String topic) {
-        return broker.lag(group, null).orElse(List.of()).stream()
-                .anyMatch(queue -> queue.topic().equals(topic));
+        return hasOffsetsOnPeer.test(new GroupTopic(group, topic))
+                || broker.lag(group, null).orElse(List.of()).stream()
+                        .anyMatch(queue -> queue.topic().equals(topic));
     }
 
     private String remedy(String group, String topic) {

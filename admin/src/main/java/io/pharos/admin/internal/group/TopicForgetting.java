@@ -14,10 +14,11 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.LiteTotals;
 import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
-import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -37,9 +38,17 @@ public final class TopicForgetting implements Repair {
         new GroupAdmin(client).describe(scope, target.group());
         effects = new TopicAdmin(client)
                 .requireOnAllBrokers(scope, target.topic())
-                .then((broker, topic) -> Stream.concat(
-                                plan(broker).stream(), planLite(broker, LiteTopics.isParent(topic)))
+                .then((broker, topic) -> Stream.concat(plan(broker).stream(), planLite(broker, topic))
                         .toList());
+        if (preview().isEmpty() && effects.value().keySet().stream().anyMatch(this::isBound)) {
+            throw AdminException.rejected("the lite group " + target.group()
+                    + " is bound to its topic, and has no offsets in its queues; delete the group instead");
+        }
+    }
+
+    private boolean isBound(BrokerClient broker) {
+        LiteGroup lite = LiteGroup.of(broker.groupsFor(target.group()).get(target.group()));
+        return lite != null && lite.topic().equals(target.topic());
     }
 
     private List<Effect> plan(BrokerClient broker) {
@@ -62,18 +71,11 @@ public final class TopicForgetting implements Repair {
     }
 
     /** Lite topics have no offsets in queues, so they are shown together as the first queue. */
-    private Stream<Effect> planLite(BrokerClient broker, boolean isParent) {
-        try {
-            return LiteTotals.leftGroups(broker, target.topic()).stream()
-                    .filter(left -> left.group().equals(target.group()))
-                    .map(left -> new Effect(broker.name(), target.topic(), 0, 0, left.lag(), left.lag(), null));
-        } catch (AdminException refused) {
-            // Any topic may be a former parent, but forgetting an ordinary one needs no right to list lite topics.
-            if (isParent || !refused.isMissingRight()) {
-                throw refused;
-            }
-            return Stream.empty();
-        }
+    private Stream<Effect> planLite(BrokerClient broker, TopicConfig topic) {
+        return LiteTotals.readIfParent(broker, topic).stream()
+                .flatMap(totals -> totals.left().stream())
+                .filter(left -> left.group().equals(target.group()))
+                .map(left -> new Effect(broker.name(), target.topic(), 0, 0, left.lag(), left.lag(), null));
     }
 
     @Override

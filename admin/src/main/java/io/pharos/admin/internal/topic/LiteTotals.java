@@ -2,10 +2,12 @@ package io.pharos.admin.internal.topic;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
-import java.util.List;
+import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.route.TopicConfig;
 import java.util.Optional;
 
 /** Reads the lag of the groups of a parent on one broker. */
@@ -23,12 +25,19 @@ public final class LiteTotals {
                 .map(response -> AdminClient.decode(broker.name(), response.body(), ListLiteTopics.Listing::decode));
     }
 
-    /** The groups that are no longer bound to a parent, and have unconsumed messages there. */
-    public static List<ListLiteTopics.Group> leftGroups(BrokerClient broker, String topic) {
-        return read(broker, topic).map(ListLiteTopics.Listing::left).orElse(List.of());
+    /** As {@link #read}. Any topic may be a former parent, but the caller needs no right on an ordinary one. */
+    public static Optional<ListLiteTopics.Listing> readIfParent(BrokerClient broker, TopicConfig topic) {
+        try {
+            return read(broker, topic.name());
+        } catch (AdminException refused) {
+            if (LiteTopics.isParent(topic) || !refused.isMissingRight()) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
     }
 
-    /** What to do about one of the {@link #leftGroups}. */
+    /** What to do about a group that is no longer bound to a parent, and has unconsumed messages there. */
     public static String remedyForLeft(String group, String topic) {
         return "set " + LiteGroup.BIND_TOPIC + "=" + topic + " again, or run 'pharos group forget " + group + " -t "
                 + topic + "'";

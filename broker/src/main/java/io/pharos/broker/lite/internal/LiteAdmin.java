@@ -9,11 +9,13 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.lite.ResetLiteOffset;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -92,6 +94,22 @@ public final class LiteAdmin {
         return new RequestFailed(
                 ResponseCode.QUERY_NOT_FOUND,
                 "this broker has no lite topic[" + key.name() + "] in topic[" + key.topic() + "]");
+    }
+
+    /** Reports no topic names, because the runtime info needs no right on topics. */
+    public Map<String, String> runtimeInfo() {
+        List<String> withNames;
+        synchronized (context.state()) {
+            withNames = context.state().parents().values().stream()
+                    .filter(parent -> parent.names.size() > 0)
+                    .map(parent -> parent.topic)
+                    .toList();
+        }
+        long former = withNames.stream()
+                .map(context.rules()::topic)
+                .filter(topic -> topic != null && !LiteTopics.isParent(topic))
+                .count();
+        return former == 0 ? Map.of() : Map.of(RuntimeKeys.FORMER_LITE_PARENTS, Long.toString(former));
     }
 
     /** The totals of each parent, as they are now. */

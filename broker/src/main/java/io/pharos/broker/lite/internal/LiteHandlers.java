@@ -123,6 +123,8 @@ public final class LiteHandlers implements LiteReceipts {
 
     @Override
     public CompletableFuture<?> forget(String group, @Nullable String topic) {
-        return service.forget(group, topic);
+        return topic != null && service.context().rules().groupsOf(topic).containsKey(group)
+                ? CompletableFuture.completedFuture(null)
+                : service.forget(group, topic);
     }
 }

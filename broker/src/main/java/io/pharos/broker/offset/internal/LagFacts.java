@@ -48,7 +48,7 @@ public interface LagFacts {
         return Set.of();
     }
 
-    /** Whether a group reads only the lite topics of a parent, so that its earlier offsets in the queues no longer move. */
+    /** Whether a group is bound to a parent, and none of its running consumers reads that parent's queues. */
     default boolean readsOnlyLiteTopics(String group, String topic) {
         return false;
     }

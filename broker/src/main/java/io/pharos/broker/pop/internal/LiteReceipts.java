@@ -16,6 +16,6 @@ public interface LiteReceipts {
      */
     CompletableFuture<Long> changeInvisibleTime(ChangeInvisibleTime request, long expectedVisibleAt);
 
-    /** Removes a group's progress in a topic, or in all if the topic is null. */
+    /** Removes a group's progress in a topic to which it is not bound, or in all topics if the topic is null. */
     CompletableFuture<?> forget(String group, @Nullable String topic);
 }

@@ -59,5 +59,8 @@ public final class RuntimeKeys {
     /** The keys that the group has changed at run time, one in each line; absent if there are none. */
     public static final String CHANGED_SETTINGS = "pharosChangedSettings";
 
+    /** The number of topics that have lite topics although their type is no longer LITE; absent if there are none. */
+    public static final String FORMER_LITE_PARENTS = "pharosFormerLiteParents";
+
     private RuntimeKeys() {}
 }

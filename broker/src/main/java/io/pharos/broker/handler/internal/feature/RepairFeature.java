@@ -153,13 +153,12 @@ public record RepairFeature(
                     ResponseCode.INVALID_PARAMETER,
                     "a group cannot forget its retries; run 'pharos topic purge " + Quoted.bounded(topic) + "'");
         }
+        // Lite consumers subscribe to their parent too, but do not use its offsets.
         LiteGroup lite = LiteGroup.of(groups.find(group));
-        if (lite != null && lite.topic().equals(topic)) {
-            throw new RequestFailed(
-                    ResponseCode.INVALID_PARAMETER,
-                    "the lite group " + Quoted.bounded(group) + " is bound to its topic; delete the group instead");
-        }
-        if (clients.names().subscribed(group).contains(topic)
+        boolean readsOnlyLite = lite != null
+                && lite.topic().equals(topic)
+                && (offsets.of(group, topic).isEmpty() || progress.lag().hasLeft(group, topic));
+        if ((clients.names().subscribed(group).contains(topic) && !readsOnlyLite)
                 || pops.isPopping(group, topic)
                 || isAssigned(group, topic)) {
             throw new RequestFailed(

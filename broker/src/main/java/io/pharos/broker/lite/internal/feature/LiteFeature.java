@@ -156,6 +156,7 @@ public final class LiteFeature implements Feature, LiteRules {
                 request -> request.spec().equals(InvokeBrokerToResetOffset.SPEC) ? this::refuseReset : null);
         broker.extend(TopicCheck.class, this::requireLevel);
         broker.metrics(this::show);
+        broker.runtimeInfo(admin::runtimeInfo);
         broker.onStart(() -> periodic.addAll(List.of(
                 context.timer().every(TICK, service::tick),
                 context.timer().every(MAINTENANCE_PERIOD, this::maintain))));
