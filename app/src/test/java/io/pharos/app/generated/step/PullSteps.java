@@ -1,5 +1,8 @@
 package io.pharos.app.generated.step;
 
+import java.time.Duration;
+import io.pharos.app.generated.model.Disagreement;
+import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.client.RawPullConsumer;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Group;
@@ -58,10 +61,22 @@ public final class PullSteps {
     /** Returns the number of messages. */
     static int pull(World world, Group group, int number, Queue queue, int max) {
         Member member = owner(world, group, number, queue);
-        RawPullConsumer.Pulled pulled = world.client(member).pull(queue.ref(), max);
+        RawPullConsumer.Pulled pulled = pullPastBarrier(world, member, queue, max);
         world.note(pulled.deliveries());
         member.pulled(queue, pulled.from(), pulled.deliveries(), max);
         return pulled.deliveries().size();
+    }
+
+    /** A broker that has just restarted does not know which groups are orderly, so any may wait briefly for moved keys. */
+    private static RawPullConsumer.Pulled pullPastBarrier(World world, Member member, Queue queue, int max) {
+        boolean mayWait = world.model.topic(queue.ref().topic()).hasSlots();
+        return Patience.retry(failure -> failure instanceof Disagreement ? Patience.LONG : Duration.ZERO, () -> {
+            RawPullConsumer.Pulled pulled = world.client(member).pull(queue.ref(), max);
+            Rule.PULL.check(
+                    !mayWait || !pulled.deliveries().isEmpty() || pulled.from() >= queue.end(),
+                    () -> "it still waits for moved keys");
+            return pulled;
+        });
     }
 
     static void commit(World world, Group group, Member member, Queue queue) {
