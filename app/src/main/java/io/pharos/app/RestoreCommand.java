@@ -6,6 +6,7 @@ import io.pharos.app.internal.storage.StorageText;
 import io.pharos.base.FileOps;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.broker.tier.internal.Restore;
@@ -126,9 +127,17 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private String nextStep(Restore.Result result) {
+    private String nextStep(BrokerConfig config, Restore.Result result) {
         if (dryRun) {
             return "Nothing was changed.";
+        }
+        String region = config.get(ReplicationKeys.MIRROR_REGION);
+        if (!drill && !region.isEmpty()) {
+            return "This store now owns the tier. Before you start it, run 'pharos replica remove "
+                    + result.brokerName()
+                    + " --all --controller ADDRESS' for each region. Then start it, run 'pharos mirror promote "
+                    + region + " --broker " + result.brokerName()
+                    + " --force', and start the other replicas with empty directories.";
         }
         return drill
                 ? DRILL_NOTE
@@ -154,7 +163,7 @@ final class RestoreCommand implements Callable<Integer> {
                                 + StorageText.size(result.storedBytes()) + ".",
                         (drill ? "The copy needs" : "Start the broker on this directory with") + " tieredStoreUrl="
                                 + url + ".",
-                        nextStep(result))
+                        nextStep(config, result))
                 .forEach(text -> line.getOut().println(Terminal.safe(text)));
     }
 }

@@ -260,8 +260,8 @@ class BackupGuideTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"west, east", "west, west", "east, west", "east, east"})
-    void groupWithTwoRegionsIsRestoredInEither(String lastActive, String target) throws Exception {
+    @CsvSource({"1, east, 2", "1, west, 2", "0, west, 1", "0, east, 2", "2, east, 3", "2, west, 3"})
+    void groupWithTwoRegionsIsRestoredInEither(int switches, String target, int term) throws Exception {
         url = "file://" + directory.resolve("tier");
         try (RegionRig regions = new RegionRig(
                 directory,
@@ -273,8 +273,8 @@ class BackupGuideTest {
             regions.start(regions.west, 1);
             regions.awaitReady("west");
             regions.eventually("topic create orders -q 1");
-            regions.eventually("mirror switch --to " + lastActive);
-            rig = lastActive.equals("east") ? regions.east : regions.west;
+            List.of("west", "east").subList(0, switches).forEach(to -> regions.eventually("mirror switch --to " + to));
+            rig = switches % 2 == 0 ? regions.east : regions.west;
             List<String> sent = rig.send(rig.awaitHealthy(), "order", 3, 0);
             awaitBackup();
             regions.east.stop(1);
@@ -282,14 +282,18 @@ class BackupGuideTest {
 
             rig = target.equals("east") ? regions.east : regions.west;
             ReplicaRig other = target.equals("east") ? regions.west : regions.east;
-            assertThat(offline("restore --from " + url + " --data " + rig.directory(2))
-                            .code())
-                    .isZero();
+            assertThat(offline("restore --from " + url + " --data " + rig.directory(2)
+                                    + " --set enableControllerMode=true --set controllerAddr=" + rig.controller(1)
+                                    + " --set mirrorRegion=" + target)
+                            .out())
+                    .contains("'pharos mirror promote " + target);
             String remove = asWritten("replica remove broker-a --all --controller east1:9878") + " --yes";
             regions.eventually(remove.replace("east1:9878", regions.east.controller(1)));
             regions.eventually(remove.replace("east1:9878", regions.west.controller(1)));
             regions.start(rig, 2);
-            regions.eventually(asWritten("mirror promote west --force").replace("west", target) + " --yes");
+            assertThat(regions.eventually(
+                            asWritten("mirror promote west --force").replace("west", target) + " --yes"))
+                    .containsPattern("in epoch " + term + "00000[0-9]");
             regions.start(other, 2);
 
             sent.addAll(rig.send(rig.awaitHealthy(), "new", 1, 0));

@@ -253,8 +253,21 @@ public final class Region {
         long foreign = known != null && isForeign(known) ? known.term() : -1;
         return new ReplicaHeartbeat.Mirror(
                 isStandby(group),
-                next != null && isForeign(next) ? next.term() : foreign,
+                Math.max(restoredTerm(known), next != null && isForeign(next) ? next.term() : foreign),
                 next != null && isGranted(next.term()) ? next.term() : 0);
+    }
+
+    /**
+     * The latest term of a log that is ahead of its group, as after a restore; otherwise -1. A promotion must exceed it, or an
+     * old seal would stop the master, and an old disk would take the group back.
+     */
+    private long restoredTerm(@Nullable ActiveRegion known) {
+        long started = host.facts().startedTerm();
+        if (started <= (known == null ? 0 : known.term())) {
+            return -1;
+        }
+        ActiveRegion sealed = sealedAgainst(started);
+        return sealed == null ? started : sealed.term();
     }
 
     /** What this replica tells other replicas and tools. Thread-safe. */
