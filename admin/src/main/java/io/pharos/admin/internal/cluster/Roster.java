@@ -94,9 +94,9 @@ public record Roster(
                         && now.addressesOf(broker.name()).values().stream()
                                 .anyMatch(own -> own.containsValue(broker.ref().address())));
         if (!doubtful.isEmpty() && !confirms.test(await(client, REGISTRATION_TIMEOUT, confirms))) {
-            throw AdminException.rejected(
-                    "nothing was changed: the name servers know " + doubtful
-                            + " only from their saved routes, as if their directory were a copy from another cluster; check the brokers' namesrvAddr");
+            throw AdminException.rejected("nothing was changed: the name servers know " + doubtful
+                    + " only from their saved routes, as if their directory were a copy from another cluster; check the brokers' namesrvAddr."
+                    + " If those brokers are down, run the command again once their routes have expired");
         }
     }
 

@@ -94,6 +94,13 @@ final class DriftChecks {
         return "run 'pharos " + (isDrained ? "undrain " : "broker add ") + broker + "'";
     }
 
+    /** After the loss of a region, the operator has lifted this limit for some groups on purpose. */
+    private static String riskOf(String key) {
+        return key.equals("mirrorMaxLagSeconds")
+                ? "; first check 'pharos mirror status', because a limit stops the sends of a group whose standbys are down"
+                : "";
+    }
+
     private static List<Finding> settings(String cluster, List<Report> masters) {
         Map<String, String> changed = new TreeMap<>();
         masters.forEach(master -> master.runtime().changedSettings().stream()
@@ -112,7 +119,7 @@ final class DriftChecks {
                             key,
                             "the setting differs between broker groups: " + difference,
                             "run 'pharos config set " + key + "=" + value + " --cluster " + cluster
-                                    + "', or the same with another value")));
+                                    + "', or the same with another value" + riskOf(key))));
         });
         return findings;
     }
