@@ -38,6 +38,7 @@ import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -405,6 +406,111 @@ class CatalogTest {
         assertWithheld(b, "shop");
         ok("acl revoke shop Topic:payments");
         await().until(() -> sends(b, "shop", "shop-secret"));
+    }
+
+    @Test
+    void refusedUserIsAdmittedOnceItIsDeletedAndCreatedAgain() throws Exception {
+        addUser("clerk");
+        Map<String, String> scopes = Map.of("shop", "", "clerk", " --broker b");
+        Path secret = file("again", "again-secret");
+        stopGroup("b");
+        ok("user update shop --disable", "user update clerk --disable");
+        stopGroup("a");
+        startGroup("b");
+        ok("broker remove a -y");
+        assertThat(output("doctor")).contains("delete the user and create it again");
+
+        scopes.forEach((user, scope) -> {
+            ok(
+                    "user delete " + user + " -y" + scope,
+                    "user create " + user + " --super --secret-file " + secret + scope);
+            await().until(() -> sends(b, user, "again-secret"));
+        });
+        stopGroup("b");
+        startGroup("b");
+        assertThat(scopes.keySet()).allMatch(user -> sends(b, user, "again-secret"));
+    }
+
+    /** Never regenerate the file. The users have no stamps, so all its notes are later. */
+    @Test
+    void storedNotesRefuseEachUserUntilItsChangeIsRepeated() throws Exception {
+        Map<String, String> changes = Map.of(
+                "deleted", "user delete deleted -y",
+                "rotated", "user rotate rotated",
+                "disabled", "user update disabled --disable",
+                "demoted", "user update demoted --normal",
+                "revoked", "acl revoke revoked Topic:payments");
+        for (String user : changes.keySet()) {
+            ok("user create " + user + " --super --broker b --secret-file " + file(user, user + "-secret"));
+        }
+        ok("acl grant revoked Pub Topic:payments --broker b");
+        stopGroup("b");
+        try (InputStream stored = CatalogTest.class.getResourceAsStream("/formats/kvConfig-user-notes.json")) {
+            Files.write(directory.resolve("ns0/kvConfig.json"), stored.readAllBytes());
+        }
+        cluster.restartNameServer(0, List.of());
+        startGroup("b");
+
+        changes.forEach((user, change) -> {
+            assertWithheld(b, user);
+            ok(change + " --broker b");
+        });
+        await().untilAsserted(() -> assertThat(output("cluster")).contains("rw").doesNotContain("behind"));
+    }
+
+    @Test
+    void revocationOfOwnAccessWarnsThatItsNoteIsIncomplete() throws Exception {
+        cluster.restartNameServer(0, List.of("authenticationEnabled=true", SECURED.get(SECURED.size() - 1)));
+        await().untilAsserted(() -> ok("user update shop --super"));
+        stopGroup("b");
+
+        assertThat(cluster.expect(0, "user delete shop -y" + signedBy("shop")).err())
+                .contains("b would admit user shop as before");
+    }
+
+    @Test
+    void thawedBrokerRefusesUsersUntilItHasReachedANameServer() throws Exception {
+        cluster.nameServer(0).close();
+        cluster.freezeBrokers(Duration.ofSeconds(16));
+        assertThatThrownBy(() -> TestCluster.send(b, "orders", "m")).hasMessageContaining("was frozen");
+        cluster.restartNameServer(0, List.of());
+        await().until(() -> sends(b, "shop", "shop-secret"));
+    }
+
+    @Test
+    void doctorWarnsBeforeItAdvisesALagLimitForAllGroups() {
+        ok("config set mirrorMaxLagSeconds=30 --broker a -y");
+        assertThat(output("doctor")).contains("stops the sends of a group whose standbys are down");
+    }
+
+    @Test
+    void renamedGroupRefusesAUserThatWasDeletedDuringItsOutage() throws Exception {
+        ok("acl grant shop Get Topic:orders");
+        stopGroup("b");
+        ok("user delete shop -y");
+        stopGroup("a");
+
+        assertWithheld(startGroup("b", "brokerName=renamed"), "shop");
+        stopGroup("b");
+        assertWithheld(startGroup("b", "brokerName=renamed"), "shop");
+        assertThat(sends(b, "admin", "admin-secret")).isTrue();
+    }
+
+    @Test
+    void slaveThatNoLongerFollowsItsMasterRefusesADeletedUser() throws Exception {
+        ok("acl grant shop Get Topic:orders");
+        String[] role = {"brokerName=b", "brokerId=1", "brokerRole=SLAVE"};
+        BrokerClient slave = startGroup("slave", role);
+        await().ignoreExceptions()
+                .until(() -> status(slave).digest() == status(b).digest());
+        stopGroup("slave");
+        launch("slave", "brokerName=b", "namesrvAddr=127.0.0.1:" + TestPorts.reserve());
+        await().until(() -> sends(slave, "shop", "shop-secret"));
+        stopGroup("slave");
+        startGroup("slave", role);
+
+        ok("user delete shop -y");
+        await().untilAsserted(() -> assertWithheld(slave, "shop"));
     }
 
     @Test

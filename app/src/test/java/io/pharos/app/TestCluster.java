@@ -67,6 +67,7 @@ final class TestCluster implements AutoCloseable {
     private final List<AdminClient> clients = new ArrayList<>();
     private final AdminClient admin;
     private final AtomicLong skippedMillis = new AtomicLong();
+    private final AtomicLong frozenNanos = new AtomicLong();
 
     private final Clock brokerClock = new Clock() {
         @Override
@@ -76,7 +77,7 @@ final class TestCluster implements AutoCloseable {
 
         @Override
         public long monotonicNanos() {
-            return Clock.system().monotonicNanos();
+            return Clock.system().monotonicNanos() + frozenNanos.get();
         }
     };
 
@@ -170,6 +171,11 @@ final class TestCluster implements AutoCloseable {
         int port = TestPorts.reserve();
         GrpcPort.open(requireNonNull(brokers.get(name)).core(), port);
         return port;
+    }
+
+    /** Moves the monotonic clock of all brokers, as if they had been frozen. */
+    void freezeBrokers(Duration time) {
+        frozenNanos.addAndGet(time.toNanos());
     }
 
     /** Moves the wall clock of all brokers. */

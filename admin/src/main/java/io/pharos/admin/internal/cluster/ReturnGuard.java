@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
@@ -109,11 +110,17 @@ final class ReturnGuard {
 
     /** Lets the group refuse the user even if all stores with the change are lost. The change may have ended the caller's right to note that. */
     private void noteRecorded(String name) {
-        var unused = AdminClient.attempt(new GroupNotes(members, name), notes -> {
-            catalog.recordedNotes(requireNonNull(requireNonNull(plan.shared()).subject()))
+        String user = requireNonNull(requireNonNull(plan.shared()).subject());
+        Partial<Optional<String>> result = AdminClient.attempt(new GroupNotes(members, name), notes -> {
+            catalog.recordedNotes(user)
                     .forEach(key -> notes.put(NoteKeys.changed(name), key, catalog.millis(), Integer.MAX_VALUE));
             return name;
         });
+        result.failures()
+                .forEach(failure -> plan.client()
+                        .warn(name + " would admit user " + user
+                                + " as before if the other groups were lost before it returns; make this change again in that case. A name server has not recorded it: "
+                                + failure.detail()));
     }
 
     private void guard(String name, boolean catchesUp) {

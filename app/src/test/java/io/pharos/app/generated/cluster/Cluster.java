@@ -82,6 +82,10 @@ public abstract class Cluster implements AutoCloseable {
     /** Lets real time pass for a master. */
     public void idle(String broker, Duration time) {
         master(broker).idle(time);
+        // To the broker, that looks like a freeze.
+        Patience.until(
+                "the broker admits its users",
+                () -> !info(master(broker), "commitLogMaxOffset").isEmpty());
     }
 
     /** Stops a group's master, cleanly or as {@code kill -9} would, and starts it again. */

@@ -41,6 +41,9 @@ final class CatalogExchange {
     private final ChangeNotes notes;
     private final EarlierRecords records;
 
+    /** The notes from before a rename are under the group's former name. */
+    private List<String> namespaces = List.of();
+
     private boolean hasLoadedRecords;
     private boolean hasReachedPeer;
 
@@ -122,13 +125,14 @@ final class CatalogExchange {
     }
 
     /** See {@link ChangeNotes#repeated}. */
-    void repeated(List<String> keys) {
-        notes.repeated(keys);
+    void repeated(String user, List<String> keys) {
+        notes.repeated(user, keys);
     }
 
-    void run(Cause cause) {
+    /** Returns whether a name server has responded. */
+    boolean run(Cause cause) {
         if (!sources.canExchange()) {
-            return;
+            return false;
         }
         backlog.markDue();
         Optional<Map<String, String>> listed = directory.masters();
@@ -141,9 +145,8 @@ final class CatalogExchange {
         if (listed.isPresent()) {
             readNotes();
         }
-        // A slave gets the changes from its master's log, and asks the others only whether a noted change exists.
-        Map<String, Page> pages =
-                hasOwnMaster && hasCompared && doubted().findAny().isEmpty() ? Map.of() : pull(masters, cause);
+        // A slave gets the changes from its master's log, but compares too, because that log may not reach it.
+        Map<String, Page> pages = pull(masters, cause);
         hasReachedPeer |= !pages.isEmpty()
                 || masters.values().stream().anyMatch(peers::isPaused)
                 || (hasOwnMaster && cause == Cause.TIMER);
@@ -181,11 +184,18 @@ final class CatalogExchange {
         }
         publish(cause == Cause.STARTUP || sources.isMaster());
         tables.withhold(withheld, cause == Cause.STARTUP);
+        return listed.isPresent();
     }
 
     /** In every round, because a broker does not know that it was frozen or cut off, and has counted as down. */
     private void readNotes() {
-        if (notes.update(directory.notes(notes.namespace()))) {
+        if (namespaces.isEmpty()) {
+            namespaces = directory.ownNames().map(NoteKeys::changed).toList();
+        }
+        Map<String, Long> listed = new TreeMap<>();
+        namespaces.forEach(namespace ->
+                directory.notes(namespace).forEach((note, millis) -> listed.merge(note, millis, Math::max)));
+        if (notes.update(listed)) {
             hasReachedAll = false;
             matchNotes();
             // The rest of the round may wait for a master that does not respond.

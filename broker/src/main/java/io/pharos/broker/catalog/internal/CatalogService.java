@@ -66,6 +66,7 @@ public final class CatalogService {
     private final PeerMasters peers;
     private final TaggedRequests tagged;
     private final CatalogExchange exchange;
+    private final FreezeDetector freeze;
     private final Cache<Long, String> knownRuns =
             Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_RUNS).build();
     private final Map<CatalogExchange.Cause, CompletableFuture<Boolean>> queued = new ConcurrentHashMap<>();
@@ -77,6 +78,7 @@ public final class CatalogService {
         this.sources = sources;
         this.worker = worker;
         calls = new Calls(sources);
+        freeze = new FreezeDetector(sources.context().clock());
         ClusterDirectory directory = new ClusterDirectory(sources, calls);
         tables = new BrokerTables(sources, directory::deleteOwnRoute);
         ChangeLog log = sources.storage().state().changesOf(catalog);
@@ -126,6 +128,7 @@ public final class CatalogService {
 
     /** Starts the exchange, and waits briefly for a master to apply what it withholds. */
     public void start() {
+        freeze.reset();
         isStarted = true;
         CompletableFuture<Boolean> first = request(CatalogExchange.Cause.DEMAND);
         if (sources.isMaster() && !exchange.withheld().isEmpty()) {
@@ -141,7 +144,10 @@ public final class CatalogService {
     }
 
     public void tick() {
-        if (ticks.getAndIncrement() % TICKS_WHILE_ALONE == 0 || !exchange.isAlone()) {
+        freeze.tick();
+        if (freeze.isStale()) {
+            var unused = request(CatalogExchange.Cause.DEMAND);
+        } else if (ticks.getAndIncrement() % TICKS_WHILE_ALONE == 0 || !exchange.isAlone()) {
             var unused = request(CatalogExchange.Cause.TIMER);
         }
     }
@@ -179,7 +185,11 @@ public final class CatalogService {
 
     private void run(CatalogExchange.Cause cause) {
         try {
-            exchange.run(cause);
+            long beganNanos = sources.context().clock().monotonicNanos();
+            // Only such a round applies at once what it fetches.
+            if (exchange.run(cause) && cause == CatalogExchange.Cause.DEMAND) {
+                freeze.exchanged(beganNanos);
+            }
             job.succeeded();
         } catch (RuntimeException failure) {
             job.failed(failure);
@@ -271,6 +281,7 @@ public final class CatalogService {
             return (request, sender, handler) -> {
                 String operator =
                         ((AuthorizeChange) request).signed().command().ext().get(Signatures.ACCESS_KEY);
+                requireExchangeAfterFreeze(operator);
                 requireCurrent(exchange.withheld(), descriptor, request, operator);
                 return handler.get();
             };
@@ -280,6 +291,7 @@ public final class CatalogService {
         boolean isChange = CatalogKind.changedBy(descriptor.spec()).isPresent();
         boolean changesUser = CatalogKind.changedBy(descriptor.spec()).orElse(null) == CatalogKind.USER;
         return (request, sender, handler) -> {
+            requireExchangeAfterFreeze(sender.credential());
             Set<Key> withheld = exchange.withheld();
             if (!withheld.isEmpty()) {
                 requireCurrent(withheld, descriptor, request, sender.credential());
@@ -291,6 +303,21 @@ public final class CatalogService {
         };
     }
 
+    /** The servers' credential is no user, so it stays valid. */
+    private void requireExchangeAfterFreeze(@Nullable String user) {
+        if (user != null
+                && isStarted
+                && freeze.isStale()
+                && !calls.isStopped()
+                && sources.canExchange()
+                && catalog.latest() > 0
+                && sources.users().read(user) != null) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this broker was frozen, and is checking whether its users have changed; send the request again");
+        }
+    }
+
     /** An operator who repeats a missing change ends the refusal of that user. */
     private CompletionStage<Reply> changeUser(
             Set<Key> withheld, Request request, Supplier<CompletionStage<Reply>> handler) {
@@ -300,7 +327,7 @@ public final class CatalogService {
             if (reply.code() == ResponseCode.SUCCESS
                     && !notes.isEmpty()
                     && withheld.contains(new Key(CatalogKind.USER, user))) {
-                exchange.repeated(notes);
+                exchange.repeated(user, notes);
                 var unused = request(CatalogExchange.Cause.DEMAND);
             }
             return reply;

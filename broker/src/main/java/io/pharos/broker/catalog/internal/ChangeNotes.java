@@ -89,11 +89,13 @@ final class ChangeNotes {
     private Stream<Missing> changesOf(Key key) {
         return key.kind() != CatalogKind.USER
                 ? Stream.empty()
-                : Stream.of(UserChange.values()).flatMap(change -> {
-                    String prefix = NoteKeys.recorded(key.name(), change);
-                    return notes.subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream()
-                            .map(note -> new Missing(key, change, note));
-                });
+                : Stream.of(UserChange.values())
+                        .flatMap(change -> startingWith(NoteKeys.recorded(key.name(), change))
+                                .map(note -> new Missing(key, change, note)));
+    }
+
+    private Stream<String> startingWith(String prefix) {
+        return notes.subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream();
     }
 
     /** That of the last change of the same field here. A grant must not pass for the revocation of another right. */
@@ -116,17 +118,21 @@ final class ChangeNotes {
     }
 
     /** An operator has changed a withheld user, perhaps without the catalog, or by a clock that is behind the note's. Thread-safe. */
-    void repeated(List<String> keys) {
-        repeated.addAll(keys);
+    void repeated(String user, List<String> keys) {
+        // A deletion replaces every other change, which must not apply to the next user of that name.
+        repeated.addAll(
+                keys.contains(NoteKeys.recorded(user, UserChange.DELETION))
+                        ? Stream.of(UserChange.values())
+                                .map(change -> NoteKeys.recorded(user, change))
+                                .toList()
+                        : keys);
     }
 
     /** Stores what was {@link #repeated}. Only a master may call it. */
     void markRepeated() {
-        for (String note : List.copyOf(repeated)) {
-            if (notes.containsKey(note)) {
-                mark(note);
-            }
-            repeated.remove(note);
+        for (String prefix : List.copyOf(repeated)) {
+            startingWith(prefix).forEach(this::mark);
+            repeated.remove(prefix);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the name servers know about this broker's cluster. Its methods block. */
 record ClusterDirectory(CatalogSources sources, Calls calls) {
@@ -46,6 +47,17 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
                 .flatMap(body -> BrokerRoster.decode(body).groups().stream())
                 .filter(group -> group.cluster().equals(cluster()))
                 .collect(Collectors.toMap(RosterEntry::name, group -> group, RosterEntry::later));
+    }
+
+    /** This group's name, and the one before its last rename. The roster has the store under that one until the broker registers. */
+    Stream<String> ownNames() {
+        String self = sources.self();
+        String store = sources.nameServers().store().id();
+        Stream<String> former = roster().values().stream()
+                .flatMap(group -> group.name().equals(self)
+                        ? Stream.ofNullable(group.formerName()).map(name -> name.substring(name.indexOf('/') + 1))
+                        : Stream.of(group.name()).filter(name -> group.stores().containsValue(store)));
+        return Stream.concat(Stream.of(self), former).distinct();
     }
 
     /** The latest time of each note in a namespace of {@link NoteKeys}. */

@@ -54,6 +54,7 @@ class CatalogSimulationTest {
         private final SortedMap<Long, Change> accepted = new TreeMap<>();
         private final Map<String, SimulatedGroup.Image> images = new HashMap<>();
         private final Map<String, Long> listed = new HashMap<>();
+        private final Map<String, Long> millisByValue = new HashMap<>();
         private long deletionMillis;
 
         Run(long seed) {
@@ -109,6 +110,7 @@ class CatalogSimulationTest {
             ChangeTag tag = new ChangeTag(
                     stamp, "id", exists ? ChangeTag.Mode.UPDATE : ChangeTag.Mode.CREATE, null, NAMES, false);
             String value = "v" + step;
+            millisByValue.put(value, ChangeTag.millisOf(stamp));
             Change change = new Change(
                     key,
                     tag,
@@ -137,11 +139,24 @@ class CatalogSimulationTest {
                 if (change.fields == null && change.key.equals(USER)) {
                     deletionMillis = Math.max(deletionMillis, ChangeTag.millisOf(change.tag.stamp()));
                     listed.put(NoteKeys.recorded(USER.name(), UserChange.DELETION), deletionMillis);
+                } else if (change.key.equals(USER) && change.tag.mode() == ChangeTag.Mode.UPDATE) {
+                    change.fields.forEach(
+                            (field, value) -> listed.merge(noteOf(field), millisByValue.get(value), Math::max));
                 }
             }
         }
 
-        /** Neither a later update, nor a silent name server, nor the removal of the other groups ends the refusal of a deleted user. */
+        private static String noteOf(String field) {
+            return NoteKeys.recorded(USER.name(), UserChange.RIGHTS, field);
+        }
+
+        private boolean hasRevokedValue(SimulatedGroup group) {
+            return group.rows.get(USER).entrySet().stream()
+                    .anyMatch(field ->
+                            millisByValue.get(field.getValue()) < listed.getOrDefault(noteOf(field.getKey()), 0L));
+        }
+
+        /** Neither an update of another field, nor an unresponsive name server, nor the removal of the other groups ends a refusal. */
         private void checkNotes(SimulatedGroup group) {
             group.notes.update(listed);
             group.notes.match(group.rows.keySet().stream());
@@ -150,7 +165,8 @@ class CatalogSimulationTest {
             assertThat(group.notes.missing().findAny().isPresent())
                     .as("%s refuses the user", group.name)
                     .isEqualTo(group.rows.containsKey(USER)
-                            && ChangeTag.millisOf(group.catalog.get(USER).stampOf(Entry.CREATED)) < deletionMillis);
+                            && (ChangeTag.millisOf(group.catalog.get(USER).stampOf(Entry.CREATED)) < deletionMillis
+                                    || hasRevokedValue(group)));
         }
 
         /** A change that only the restored disk had would be lost, so another group has fetched them all. */

@@ -65,6 +65,11 @@ public final class StoreIdentity {
         return requireNonNull(claim.get());
     }
 
+    /** Null if the store has none. */
+    public @Nullable String id() {
+        return claim().id();
+    }
+
     /** Whether this start has created the store, empty. */
     public boolean isNew() {
         return isIdNew && !claim().isInherited();
