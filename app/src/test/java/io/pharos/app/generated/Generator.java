@@ -90,10 +90,24 @@ final class Generator {
     static Program moves(Topology topology, long seed) {
         Dice dice = new Dice(seed, topology);
         KeyedApplication.Kind[] kinds = KeyedApplication.Kind.values();
+        KeyedApplication.Kind kind = kinds[Math.floorMod(seed, kinds.length)];
         List<Step> steps = new ArrayList<>(List.of(
-                new MoveSteps.StartApplication(kinds[Math.floorMod(seed, kinds.length)], dice.between(1, 3)),
+                new MoveSteps.StartApplication(kind, dice.between(1, 3)),
                 new MoveSteps.SendKeys(),
                 new MoveSteps.Join("b")));
+        if (kind != KeyedApplication.Kind.LITE && seed % 4 == 1) {
+            // The keys pass through b without a message, so no reader ever passes its barriers.
+            steps.addAll(List.of(
+                    new MoveSteps.ToggleDrain("a"),
+                    new MoveSteps.Join("c"),
+                    new MoveSteps.ToggleDrain("b"),
+                    new MoveSteps.SendKeys(),
+                    new MoveSteps.FinishAll(),
+                    new MoveSteps.Replay(),
+                    new MoveSteps.Receive("c", 32),
+                    new MoveSteps.Receive("c", 32),
+                    new MoveSteps.UndrainAll()));
+        }
         while (steps.size() < MOVE_STEPS) {
             String broker = dice.any(List.of("a", "b", "c"));
             steps.addAll(
@@ -109,6 +123,9 @@ final class Generator {
                     });
         }
         steps.addAll(List.of(new MoveSteps.FinishAll(), new MoveSteps.UndrainAll()));
+        if (kind != KeyedApplication.Kind.LITE) {
+            steps.addAll(List.of(new MoveSteps.Replay(), new MoveSteps.FinishAll()));
+        }
         return new Program(topology, Program.SMALL_FILES, steps);
     }
 

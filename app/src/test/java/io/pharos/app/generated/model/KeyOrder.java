@@ -1,8 +1,8 @@
 package io.pharos.app.generated.model;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** The unfinished messages of each key for a group that asks for order. It knows no queues, because the promise names none. */
 public final class KeyOrder {
     private final Map<String, List<Message>> unfinished = new TreeMap<>();
-    private final Map<Message, String> keys = new HashMap<>();
+    private final Map<Message, String> keys = new LinkedHashMap<>();
     private final Set<Message> held = new HashSet<>();
 
     /** A send was acknowledged. */
@@ -35,6 +35,11 @@ public final class KeyOrder {
     public void finished(Message message) {
         held.remove(message);
         unfinished.get(keys.get(message)).remove(message);
+    }
+
+    /** The group, which has finished everything, is owed all messages again. */
+    public void replay() {
+        keys.forEach((message, key) -> unfinished.get(key).add(message));
     }
 
     public List<Message> unfinished() {

@@ -12,6 +12,7 @@ import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.Undrain;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
+import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.topic.TopicAdmin;
@@ -24,6 +25,7 @@ import io.pharos.app.generated.model.Message;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.base.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -272,6 +274,25 @@ public final class MoveSteps {
             world.moves.readQueues = Math.max(world.moves.readQueues, count);
             World.succeed(new TopicAdmin(world.admin())
                     .update(Scope.ALL, TOPIC, queues(world.moves.readQueues, count, Map.of())));
+        }
+    }
+
+    /** {@code pharos group reset} to the earliest offset. */
+    public record Replay() implements Step {
+        @Override
+        public String sentence() {
+            return "Reset the group to the first message";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.moves != null && world.moves.order.unfinished().isEmpty();
+        }
+
+        @Override
+        public void run(World world) {
+            World.succeed(new OffsetReset(world.admin(), Scope.ALL, GROUP, TOPIC, Instant.EPOCH).apply());
+            world.moves.order.replay();
         }
     }
 

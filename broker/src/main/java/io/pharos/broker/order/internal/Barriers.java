@@ -3,6 +3,7 @@ package io.pharos.broker.order.internal;
 import io.pharos.base.Clock;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.order.Slots.Place;
 import java.time.Duration;
@@ -22,6 +23,9 @@ public final class Barriers {
     /** A wait ends if no reader has asked for this long. */
     private static final Duration WAIT_MEMORY = Duration.ofSeconds(30);
 
+    /** A tool resets one queue after the other, so an old queue may seem finished for this long. */
+    static final Duration RESET_TIME = Duration.ofSeconds(5);
+
     private final CutTable table;
     private final String ownName;
     private final Clock clock;
@@ -30,6 +34,11 @@ public final class Barriers {
     private final Set<Barrier> open = ConcurrentHashMap.newKeySet();
 
     private final Map<Barrier, Waiting> waiting = new ConcurrentHashMap<>();
+
+    /** When each recent reset of offsets arrived, in monotonic nanoseconds. */
+    private final Map<Reader, Long> resets = new ConcurrentHashMap<>();
+
+    private record Reader(String topic, String group) {}
 
     private record Barrier(GroupQueue queue, long version, long offset) {}
 
@@ -115,6 +124,9 @@ public final class Barriers {
 
     /** Opens a group's barriers as far as its stages allow. They are by broker group, and lack those that are unknown. */
     void update(String topic, String group, Map<String, List<Long>> stages, Set<String> responding) {
+        if (isResetting(topic, group)) {
+            return;
+        }
         waiting.forEach((barrier, wait) -> {
             if (barrier.queue.topic().equals(topic) && barrier.queue.group().equals(group)) {
                 Place source = unfinishedSource(barrier, stages);
@@ -133,6 +145,20 @@ public final class Barriers {
         });
     }
 
+    /** Closes a group's barriers in one queue, or for a negative id in all, because its offsets are reset. */
+    void reset(String topic, String group, int queueId) {
+        resets.put(new Reader(topic, group), clock.monotonicNanos());
+        open.removeIf(barrier -> barrier.queue.topic().equals(topic)
+                && barrier.queue.group().equals(group)
+                && (queueId < 0 || barrier.queue.queueId() == queueId));
+    }
+
+    /** Whether a reset may have yet to reach the group's other queues. */
+    boolean isResetting(String topic, String group) {
+        Long nanos = resets.get(new Reader(topic, group));
+        return nanos != null && clock.monotonicNanos() - nanos < RESET_TIME.toNanos();
+    }
+
     private @Nullable Place unfinishedSource(Barrier barrier, Map<String, List<Long>> stages) {
         List<Cut> cuts = table.of(barrier.queue.topic());
         Set<Place> targets = new HashSet<>(Set.of(new Place(ownName, barrier.queue.queueId())));
@@ -145,15 +171,26 @@ public final class Barriers {
                 }
                 Set<Place> late = cut.move().waitsForRoutes() ? cut.move().sourcesByRemainder(target) : Set.of();
                 for (Place source : cut.move().sourcesOf(target)) {
-                    if (cut.isReleased(source.broker())) {
-                        targets.add(source);
-                    } else if (stageAt(source, stages) < lateStage(cut.move().to()) - (late.contains(source) ? 0 : 1)) {
+                    boolean isReleased = cut.isReleased(source.broker());
+                    if ((!isReleased || hasReturned(barrier.queue.topic(), source, cut, stages))
+                            && stageAt(source, stages) < lateStage(cut.move().to()) - (late.contains(source) ? 0 : 1)) {
                         return source;
+                    }
+                    if (isReleased) {
+                        targets.add(source);
                     }
                 }
             }
         }
         return null;
+    }
+
+    /** Whether a drained group has slots again, and reports on its old messages. A reset or a new group reads them too. */
+    private boolean hasReturned(String topic, Place source, Cut cut, Map<String, List<Long>> stages) {
+        return !cut.isReleased(ReleaseSlots.ALL)
+                && !cut.move().lost().contains(source.broker())
+                && stageAt(source, stages) > 0
+                && table.latest(topic).move().to().queues().containsKey(source.broker());
     }
 
     private static long stageAt(Place queue, Map<String, List<Long>> stages) {
@@ -166,6 +203,7 @@ public final class Barriers {
 
     /** Forgets the open barriers that their groups have passed, so that a reset finds them closed. */
     void forgetPassed(ToLongFunction<GroupQueue> offsets) {
+        resets.values().removeIf(nanos -> clock.monotonicNanos() - nanos >= RESET_TIME.toNanos());
         open.removeIf(barrier -> offsets.applyAsLong(barrier.queue) > barrier.offset);
         // The barrier of a cut moves when the cut opens.
         waiting.keySet()

@@ -186,7 +186,7 @@ public final class SlotExchange {
                         responses -> {
                             own.peers = Map.copyOf(responses);
                             openBarriers(topic, groups, own);
-                            rememberStages(asked, former, own);
+                            rememberStages(topic, asked, former, own);
                             return log.isMaster()
                                     ? isFenced(topic)
                                             .thenComposeAsync(
@@ -218,10 +218,15 @@ public final class SlotExchange {
         return stages;
     }
 
-    private static void rememberStages(Set<String> groups, Set<String> formerOwners, Rounds own) {
+    private void rememberStages(String topic, Set<String> groups, Set<String> formerOwners, Rounds own) {
         Map<String, Map<String, List<Long>>> known = new HashMap<>();
         groups.forEach(group -> known.put(group, stagesOf(group, own)));
         known.values().forEach(stages -> stages.keySet().retainAll(formerOwners));
+        known.forEach((group, stages) -> {
+            if (barriers.isResetting(topic, group)) {
+                stages.keySet().removeAll(own.peers.keySet());
+            }
+        });
         own.formerStages = known;
     }
 
@@ -304,6 +309,14 @@ public final class SlotExchange {
                         own.publishedVersion = cut.version();
                     }
                 });
+    }
+
+    /** Forgets what a group has finished, because its offsets are reset. A negative id stands for all queues. */
+    public void offsetsReset(String topic, String group, int queueId) {
+        if (!table.of(topic).isEmpty() && readers.groups().contains(group)) {
+            barriers.reset(topic, group, queueId);
+            gate.behind().add(topic);
+        }
     }
 
     /** Handles a peer's request. */

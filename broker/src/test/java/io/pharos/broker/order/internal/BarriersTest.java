@@ -47,6 +47,44 @@ class BarriersTest {
         assertThat(barriers.limit(QUEUE, 20, 30)).isEqualTo(30);
     }
 
+    /** How far a reader at the start of the queue may read after a report of these stages. */
+    private static long limitAfter(Barriers barriers, Map<String, List<Long>> stages) {
+        barriers.limit(QUEUE, 0, 30);
+        barriers.update("orders", "billing", stages, stages.keySet());
+        return barriers.limit(QUEUE, 0, 30);
+    }
+
+    @Test
+    void resetClosesTheBarrierUntilItHasReachedTheOldQueue() {
+        ManualClock clock = new ManualClock();
+        Barriers barriers = new Barriers(table, "b", clock);
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
+        Map<String, List<Long>> finished = Map.of("a", List.of(FINISHED));
+        barriers.reset("orders", "other", 0);
+        assertThat(limitAfter(barriers, finished)).isEqualTo(30);
+
+        barriers.reset("orders", "billing", 0);
+        assertThat(limitAfter(barriers, finished)).isEqualTo(10);
+
+        clock.advance(Barriers.RESET_TIME);
+        assertThat(limitAfter(barriers, finished)).isEqualTo(30);
+    }
+
+    @Test
+    void drainedGroupCountsAgainOnceItHasReturnedAndWhileItResponds() {
+        Map<String, List<Long>> unfinished = Map.of("a", List.of(FINISHED - 1));
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)).releasing("a"));
+        assertThat(limitAfter(new Barriers(table, "b", new ManualClock()), unfinished))
+                .isEqualTo(30);
+
+        SlotMove back = new SlotMove(MOVE.to(), BEFORE.after(MOVE.to(), 3), false, List.of());
+        apply(Cut.of(back, "b", List.of(20L)).opened(List.of(20L)));
+
+        Barriers barriers = new Barriers(table, "b", new ManualClock());
+        assertThat(limitAfter(barriers, unfinished)).isEqualTo(10);
+        assertThat(limitAfter(barriers, Map.of())).isEqualTo(30);
+    }
+
     @Test
     void oldQueueIsNotFinishedWithoutTheSendsThatFollowedTheRecordedEnd() {
         Barriers barriers = new Barriers(table, "a", new ManualClock());

@@ -21,6 +21,7 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.order.ExchangeSlots;
@@ -36,7 +37,9 @@ import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Moves the keys of topics between queues without breaking their order. */
 public final class OrderFeature implements Feature {
@@ -108,6 +111,9 @@ public final class OrderFeature implements Feature {
                                 Reply.ok(exchange.answer(request).encode())))
                 .on(admin, MoveSlots.SPEC, Handler.answering(this::move))
                 .on(admin, ReleaseSlots.SPEC, Handler.answering(this::release))
+                .intercept(
+                        InvokeBrokerToResetOffset.SPEC.code(),
+                        (request, on, handler) -> reset((InvokeBrokerToResetOffset) request, handler))
                 .intercept(SendMessage.LONG.code(), gate::send)
                 .intercept(SendMessage.SHORT.code(), gate::send)
                 .intercept(SendMessage.BATCH.code(), gate::send);
@@ -132,6 +138,13 @@ public final class OrderFeature implements Feature {
     private void forgetDeletedTopics() {
         gate.forgetDeletedTopics();
         readers.queues().poppedInOrder().removeIf(topic -> readers.topics().find(topic) == null);
+    }
+
+    /** Consumers read on before the response is sent, and the next queue is reset only after it. */
+    private CompletionStage<Reply> reset(InvokeBrokerToResetOffset request, Supplier<CompletionStage<Reply>> handler) {
+        Runnable closeBarriers = () -> exchange.offsetsReset(request.topic(), request.group(), request.queueId());
+        closeBarriers.run();
+        return handler.get().whenComplete((reply, failure) -> closeBarriers.run());
     }
 
     private Reply move(MoveSlots request, Exchange on) {
