@@ -390,6 +390,9 @@ class KeyMovesTest {
                         .err())
                 .contains("have left broker-a");
         assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
+        assertThat(cluster.expect(0, "config set brokerPermission=4 -b broker-a -y")
+                        .err())
+                .doesNotContain("overtake");
         assertSlotsAfter("config set brokerPermission=6 -b broker-a -y", "broker-a:1;broker-b:1");
 
         cluster.stopBroker("broker-b");

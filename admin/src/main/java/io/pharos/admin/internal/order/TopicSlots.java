@@ -147,14 +147,20 @@ final class TopicSlots {
         Set<String> others = new HashSet<>(routedQueues().keySet());
         others.retainAll(running());
         others.removeAll(brokers);
-        return !others.isEmpty()
-                && !Collections.disjoint(brokers, (slots().isFixed() ? slots().queues() : routedQueues()).keySet());
+        return !others.isEmpty() && hasKeysOn(brokers);
+    }
+
+    private boolean hasKeysOn(Set<String> brokers) {
+        return !Collections.disjoint(brokers, (slots().isFixed() ? slots().queues() : routedQueues()).keySet());
     }
 
     /** Whether some groups have keys that only a group which is down could take. */
     boolean hasOnlyMissingHeirs(Set<String> brokers) {
         Set<String> routed = routedQueues().keySet();
-        return !needsMoveFrom(brokers) && !Collections.disjoint(brokers, routed) && !brokers.containsAll(routed);
+        return hasKeysOn(brokers)
+                && !needsMoveFrom(brokers)
+                && !Collections.disjoint(brokers, routed)
+                && !brokers.containsAll(routed);
     }
 
     /** Whether keys may move when the writes to some groups resume. */
