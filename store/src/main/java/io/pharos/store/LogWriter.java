@@ -119,6 +119,7 @@ final class LogWriter {
         try {
             lastRecord = -1;
             tracker.reset(end);
+            committed.signalAll();
         } finally {
             lock.unlock();
         }
@@ -264,14 +265,14 @@ final class LogWriter {
         log.endsAt(batch.end());
     }
 
-    /** Blocks until the group commit has reached an offset. */
+    /** Blocks until the group commit has reached an offset, or the end of a log that was truncated before it. */
     void awaitStored(long offset) throws IOException {
         if (!settings.syncFlush() || tracker.stored() >= offset) {
             return;
         }
         lock.lock();
         try {
-            while (tracker.stored() < offset) {
+            while (tracker.stored() < Math.min(offset, log.end())) {
                 requireHealthy();
                 committed.await(1, TimeUnit.SECONDS);
             }

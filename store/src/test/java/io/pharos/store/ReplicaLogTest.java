@@ -1,5 +1,7 @@
 package io.pharos.store;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -87,6 +89,33 @@ class ReplicaLogTest {
             assertThatThrownBy(() -> send(slave, 0, "refused").join()).hasMessage("slave");
             slave.log().fence(null);
             assertThat(send(slave, 0, "promoted").join().queueOffset()).isEqualTo(134);
+        }
+    }
+
+    /** A broker flushes before each snapshot, on a thread of its own. */
+    @Test
+    void flushDuringATruncationEnds() throws Exception {
+        try (MessageStore master = StoreRig.open(settings("master"));
+                MessageStore slave = slave(settings("slave").withSyncFlush(true))) {
+            send(master, 0, "kept").join();
+            long kept = master.logEnd();
+            send(master, 0, "lost").join();
+            for (int round = 0; round < 20; round++) {
+                copy(master, slave, new Random(1));
+                FutureTask<Long> flushes = new FutureTask<>(() -> {
+                    while (slave.log().end() > kept) {
+                        slave.log().flush();
+                    }
+                    return slave.log().flushed();
+                });
+                new Thread(flushes).start();
+                try {
+                    slave.log().truncate(kept);
+                    assertThat(flushes.get(30, TimeUnit.SECONDS)).isEqualTo(kept);
+                } finally {
+                    flushes.cancel(true);
+                }
+            }
         }
     }
 
