@@ -185,11 +185,11 @@ public final class Barriers {
         return null;
     }
 
-    /** Whether a drained group has slots again, and reports on its old messages. A reset or a new group reads them too. */
+    /** Whether a drained group has slots again, so that a reset or a new group waits for it. At stage 0 it has no record of any move. */
     private boolean hasReturned(String topic, Place source, Cut cut, Map<String, List<Long>> stages) {
         return !cut.isReleased(ReleaseSlots.ALL)
                 && !cut.move().lost().contains(source.broker())
-                && stageAt(source, stages) > 0
+                && stageAt(source, stages) != 0
                 && table.latest(topic).move().to().queues().containsKey(source.broker());
     }
 

@@ -71,7 +71,7 @@ class BarriersTest {
     }
 
     @Test
-    void drainedGroupCountsAgainOnceItHasReturnedAndWhileItResponds() {
+    void drainedGroupCountsAgainOnceItHasReturned() {
         Map<String, List<Long>> unfinished = Map.of("a", List.of(FINISHED - 1));
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)).releasing("a"));
         assertThat(limitAfter(new Barriers(table, "b", new ManualClock()), unfinished))
@@ -82,7 +82,8 @@ class BarriersTest {
 
         Barriers barriers = new Barriers(table, "b", new ManualClock());
         assertThat(limitAfter(barriers, unfinished)).isEqualTo(10);
-        assertThat(limitAfter(barriers, Map.of())).isEqualTo(30);
+        assertThat(limitAfter(barriers, Map.of())).isEqualTo(10);
+        assertThat(limitAfter(barriers, Map.of("a", List.of(FINISHED)))).isEqualTo(30);
     }
 
     @Test
