@@ -174,6 +174,9 @@ final class CatalogExchange {
         if (cause != Cause.STARTUP && sources.isMaster()) {
             masters.keySet().retainAll(pages.keySet());
             catchUp(masters, areAll);
+            if (listed.isPresent()) {
+                notes.nextToDelete().forEach(note -> directory.deleteNote(notes.namespace(), note));
+            }
             pending = awaitsOperator
                     ? new Pending(
                             backlog.entries().toList(),
@@ -324,7 +327,7 @@ final class CatalogExchange {
                 Set<String> ended = notes.settle();
                 // An earlier store of this group may return, and need the notes.
                 if (!hadOtherStore) {
-                    ended.forEach(note -> directory.deleteNote(notes.namespace(), note));
+                    notes.deleteLater(ended);
                 }
                 records.finish(hadOtherStore);
             }

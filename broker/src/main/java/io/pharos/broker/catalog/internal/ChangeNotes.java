@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
  * anything. One thread uses it, except for {@link #repeated}.
  */
 final class ChangeNotes {
+    /** Each deletion waits for the name servers' disks, and the broker refuses the noted names until its round has ended. */
+    private static final int MAX_DELETIONS_PER_ROUND = 50;
+
     private final Recorder recorder;
     private final String namespace;
     private final NavigableMap<String, Long> notes = new TreeMap<>();
@@ -28,6 +32,7 @@ final class ChangeNotes {
     private final Map<String, Long> ended = new HashMap<>();
 
     private final Set<String> repeated = ConcurrentHashMap.newKeySet();
+    private final Set<String> toDelete = new TreeSet<>();
     private List<Key> subjects = List.of();
 
     /** A change that another group has recorded, and that this group has neither fetched nor got from a further command. */
@@ -53,6 +58,7 @@ final class ChangeNotes {
                 .removeIf(note ->
                         note.getValue() <= Math.max(millisOf(note.getKey()), ended.getOrDefault(note.getKey(), -1L)));
         notes.putAll(added);
+        toDelete.removeAll(added.keySet());
         return !added.isEmpty();
     }
 
@@ -150,5 +156,16 @@ final class ChangeNotes {
         // The brokers have refused the commands of these notes, and a name server may deny their deletion.
         unapplied().map(ChangeNotes::noteOf).forEach(this::mark);
         return forget();
+    }
+
+    void deleteLater(Set<String> settled) {
+        toDelete.addAll(settled);
+    }
+
+    /** The settled notes that this round deletes at the name servers, without those that were written again. */
+    List<String> nextToDelete() {
+        List<String> next = toDelete.stream().limit(MAX_DELETIONS_PER_ROUND).toList();
+        next.forEach(toDelete::remove);
+        return next;
     }
 }

@@ -9,6 +9,8 @@ import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,19 @@ class CatalogRulesTest {
         clock.advance(FreezeDetector.MAX_WAIT);
         freeze.tick();
         assertThat(freeze.isStale()).as("without a name server").isFalse();
+    }
+
+    @Test
+    void settledNotesAreDeletedOverSeveralRoundsUnlessTheyAreWrittenAgain() {
+        Map<String, Long> listed = new TreeMap<>();
+        IntStream.range(100, 152).forEach(number -> listed.put("TOPIC:t" + number, 1L));
+        b.notes.update(listed);
+        b.notes.deleteLater(b.notes.settle());
+
+        assertThat(b.notes.nextToDelete()).hasSize(50);
+        b.notes.update(Map.of("TOPIC:t150", 2L, "TOPIC:t151", 1L));
+        assertThat(b.notes.nextToDelete()).containsExactly("TOPIC:t151");
+        assertThat(b.notes.nextToDelete()).isEmpty();
     }
 
     @Test
