@@ -1,5 +1,8 @@
 package io.pharos.app.generated;
 
+import io.pharos.app.generated.step.MachineSteps.Restart;
+import io.pharos.app.generated.step.LaneSteps;
+import io.pharos.app.generated.step.TopicSteps;
 import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
@@ -185,7 +188,15 @@ final class FoundPrograms {
                     new ExtendTopic(TOPIC, true),
                     new SendWithKey(QUEUE, "k"),
                     new SendWithKey(new QueueRef(TOPIC, "b", 1), "k")),
-            twoGroups(
+            single(
+   "a lane that closes after a restart repeats nothing of a base group with priorities",
+   new TopicSteps.DeleteTopic(TOPIC),
+   new TopicSteps.CreateTopic(TOPIC, new Topic.Settings(3, false, 0, true, 0)),
+   new LaneSteps.OpenLane("shipping-tagged", TOPIC, 0, true),
+   new SendSingly(QUEUE, 6),
+   new LaneSteps.ReadInLane("shipping", QUEUE, 3, LaneSteps.Handling.FAILS_THE_FIRST),
+   new Restart("a", false)),
+ twoGroups(
                     "a group with order per key gets all messages of a topic whose slots have moved",
                     new UseClient(Clients.Kind.JAVA),
                     new KeySteps.SetKeyLimit(GROUP, 1, 0),

@@ -255,6 +255,15 @@ final class PopOffsets {
         publish(queue.withInstance(GroupQueue.SHARED));
     }
 
+    /** How far a group has received is not stored with its offset, so a new master takes that from the leases. */
+    void republishLeased() {
+        state.forEach((queue, known) -> {
+            if (known.leaseCount() > 0 && !isOutdated(queue, known)) {
+                state.changed().add(queue.withInstance(GroupQueue.SHARED));
+            }
+        });
+    }
+
     /** Updates the consumer offsets of all queues that have changed. */
     void publish() {
         for (GroupQueue queue : state.changed()) {

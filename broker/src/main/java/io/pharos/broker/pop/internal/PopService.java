@@ -128,6 +128,7 @@ public final class PopService implements MasterService {
     @Override
     public synchronized void start() {
         master = true;
+        context.offsets().republishLeased();
         if (context.state().hasAny(key -> true)) {
             startTicking();
         }
