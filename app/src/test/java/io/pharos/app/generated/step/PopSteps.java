@@ -113,7 +113,8 @@ public final class PopSteps {
                     .popAfter(leases.stream().map(Lease::delivery).toList(), queueId, max, invisibleMinutes);
             boolean areAccepted = true;
             for (Lease lease : leases) {
-                boolean isAccepted = response.areConfirmed() || client.acknowledge(lease.delivery());
+                // The pop may have made a dead letter of an expired message, whose receipt then gets any response.
+ boolean isAccepted = response.areConfirmed() || (lease.isValid(world.model.now()) && client.acknowledge(lease.delivery()));
                 areAccepted &= isAccepted && !lease.hasEnded();
                 lease.acknowledged(isAccepted, group.maxRun() > 1, world.model.now());
             }
