@@ -169,7 +169,7 @@ class BrowserTest {
         open("/topics");
         button("Create topic").click();
         field("Name").fill("orders");
-        field("Attributes").fill("message.type=FIFO");
+        field("Set attributes").fill("message.type=FIFO");
         button("Create").click();
         assertThat(page).hasURL(url + "/topics/orders");
         assertThat(page.getByText("raises the feature level")).isVisible();
