@@ -1,8 +1,5 @@
 package io.pharos.app.generated;
 
-import io.pharos.app.generated.step.MachineSteps.Restart;
-import io.pharos.app.generated.step.LaneSteps;
-import io.pharos.app.generated.step.TopicSteps;
 import io.pharos.app.generated.client.Clients;
 import io.pharos.app.generated.cluster.Topology;
 import io.pharos.app.generated.model.Group;
@@ -14,9 +11,11 @@ import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.KeySteps;
+import io.pharos.app.generated.step.LaneSteps;
 import io.pharos.app.generated.step.LiteSteps;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
+import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
 import io.pharos.app.generated.step.MessageSteps.Trace;
 import io.pharos.app.generated.step.PopSteps.Pop;
@@ -31,6 +30,7 @@ import io.pharos.app.generated.step.RepairSteps.Purge;
 import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
 import io.pharos.app.generated.step.RetentionSteps.SetRetention;
 import io.pharos.app.generated.step.Step;
+import io.pharos.app.generated.step.TopicSteps;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
@@ -189,14 +189,14 @@ final class FoundPrograms {
                     new SendWithKey(QUEUE, "k"),
                     new SendWithKey(new QueueRef(TOPIC, "b", 1), "k")),
             single(
-   "a lane that closes after a restart repeats nothing of a base group with priorities",
-   new TopicSteps.DeleteTopic(TOPIC),
-   new TopicSteps.CreateTopic(TOPIC, new Topic.Settings(3, false, 0, true, 0)),
-   new LaneSteps.OpenLane("shipping-tagged", TOPIC, 0, true),
-   new SendSingly(QUEUE, 6),
-   new LaneSteps.ReadInLane("shipping", QUEUE, 3, LaneSteps.Handling.FAILS_THE_FIRST),
-   new Restart("a", false)),
- twoGroups(
+                    "a lane that closes after a restart repeats nothing of a base group with priorities",
+                    new TopicSteps.DeleteTopic(TOPIC),
+                    new TopicSteps.CreateTopic(TOPIC, new Topic.Settings(3, false, 0, true, 0)),
+                    new LaneSteps.OpenLane("shipping-tagged", TOPIC, 0, true),
+                    new SendSingly(QUEUE, 6),
+                    new LaneSteps.ReadInLane("shipping", QUEUE, 3, LaneSteps.Handling.FAILS_THE_FIRST),
+                    new Restart("a", false)),
+            twoGroups(
                     "a group with order per key gets all messages of a topic whose slots have moved",
                     new UseClient(Clients.Kind.JAVA),
                     new KeySteps.SetKeyLimit(GROUP, 1, 0),

@@ -30,23 +30,26 @@ final class Generator {
             .toList();
 
     private final SplittableRandom random;
+    private final Topology topology;
     private final List<Library> libraries;
 
     /** Each library costs two processes, so a batch has only one release of the client 5.x. */
     Generator(long seed) {
         random = new SplittableRandom(seed);
+        // A search has time for only a few batches, so consecutive seeds take turns.
+        topology = Topology.values()[Math.floorMod(seed, Topology.values().length)];
         Library recent = random.nextInt(4) == 0 ? Library.JAVA_5_5_1 : Library.JAVA_5_5_0;
         libraries = List.of(Library.JAVA_4_9_7, recent, Library.GRPC_JAVA, Library.GRPC_JAVA_5_0_7, Library.GRPC_NODE);
     }
 
     Batch batch(int size) {
-        Topology topology = pick(List.of(Topology.values()));
-        List<Fault> faults = faults(topology);
+
+        List<Fault> faults = faults();
         return new Batch(
                 topology, Stream.generate(() -> program(faults)).limit(size).toList());
     }
 
-    private List<Fault> faults(Topology topology) {
+    private List<Fault> faults() {
         List<Fault> faults = new ArrayList<>();
         int groups = topology.groups();
         for (int count = 1 + random.nextInt(MAX_FAULTS); faults.size() < count; ) {

@@ -75,8 +75,8 @@ public final class MembershipSteps {
             Roster.read(world.admin()).set(broker, RosterEntry.State.RETIRED);
             if (returns) {
                 new StartBroker(broker).run(world);
- // Only a command gives it slots again.
- new KeyMoves(world.admin()).returned(broker);
+                // Only a command gives it slots again.
+                new KeyMoves(world.admin()).returned(broker);
                 return;
             }
             world.cluster.discard(broker);

@@ -114,7 +114,8 @@ public final class PopSteps {
             boolean areAccepted = true;
             for (Lease lease : leases) {
                 // The pop may have made a dead letter of an expired message, whose receipt then gets any response.
- boolean isAccepted = response.areConfirmed() || (lease.isValid(world.model.now()) && client.acknowledge(lease.delivery()));
+                boolean isAccepted = response.areConfirmed()
+                        || (lease.isValid(world.model.now()) && client.acknowledge(lease.delivery()));
                 areAccepted &= isAccepted && !lease.hasEnded();
                 lease.acknowledged(isAccepted, group.maxRun() > 1, world.model.now());
             }

@@ -1,10 +1,9 @@
 package io.pharos.app.generated.step;
 
-import java.time.Duration;
-import io.pharos.app.generated.model.Disagreement;
-import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.client.RawPullConsumer;
+import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.model.Delivery;
+import io.pharos.app.generated.model.Disagreement;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Member;
 import io.pharos.app.generated.model.Message;
@@ -14,6 +13,7 @@ import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.model.Topic;
 import io.pharos.protocol.route.Names;
+import java.time.Duration;
 import java.util.List;
 
 /** What consumers do that pull. A consumer starts with its first step, and takes a queue over when it pulls it. */

@@ -46,6 +46,9 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
 
     @Override
     public void run(World world) {
+        // Before the catalog's first change, a master that has just started has yet to learn that the other one follows
+        // it.
+        CatalogSteps.awaitCatchUp(world);
         long before = world.cluster.stores().master("a").config().number(SETTING);
         String value = Long.toString(before + 1);
         world.cluster.stores().away(BROKER, () -> changeCluster(world, value), () -> admit(world));
