@@ -37,7 +37,8 @@ final class Generator {
     Generator(long seed) {
         random = new SplittableRandom(seed);
         // A search has time for only a few batches, so consecutive seeds take turns.
-        topology = Topology.values()[Math.floorMod(seed, Topology.values().length)];
+        List<Topology> all = List.of(Topology.values());
+        topology = all.get(Math.floorMod(seed, all.size()));
         Library recent = random.nextInt(4) == 0 ? Library.JAVA_5_5_1 : Library.JAVA_5_5_0;
         libraries = List.of(Library.JAVA_4_9_7, recent, Library.GRPC_JAVA, Library.GRPC_JAVA_5_0_7, Library.GRPC_NODE);
     }
