@@ -153,7 +153,8 @@ public final class Model {
         topic.change(topic.settings().withQueues(queues), now());
     }
 
-    private void keysMoved(Topic topic) {
+    /** A command has moved its keys, or has prepared for that. */
+    public void keysMoved(Topic topic) {
         topic.keysMoved(groups().stream().anyMatch(group -> group.keyLimit() == 1), now());
     }
 

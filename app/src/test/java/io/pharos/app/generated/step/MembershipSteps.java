@@ -24,6 +24,7 @@ public final class MembershipSteps {
         CatchUp plan = CatchUp.of(members, broker, Set.of(CatchUp.Flag.ADD_ALL, CatchUp.Flag.EQUAL_USERS));
         World.complete(new KeyMoves(world.admin())
                 .joining(plan.broker(), plan.preview().topics(), plan::run));
+        world.model.topics().forEach(world.model::keysMoved);
     }
 
     /** {@code pharos broker add}, for a group that has just started if it was not running. */
