@@ -44,6 +44,9 @@ final class Model {
     /** The members and queues for which an offset is known to be stored. */
     private final Set<List<Object>> withOffset = new HashSet<>();
 
+    /** What the group had yet to process when its topic was lost. A member that was stopping may have received it. */
+    private final Set<Integer> inLastReceive = new HashSet<>();
+
     private final List<Violation> violations = new ArrayList<>();
     private Optional<Integer> resetTo = Optional.empty();
     private boolean isDisturbed;
@@ -168,6 +171,9 @@ final class Model {
             if (number < canaryFrom && message.isCertain()) {
                 violations.add(new Violation(Rule.BEFORE_START, "the canary got " + message));
             }
+        }
+        if (!running.contains(member) && inLastReceive.remove(number)) {
+            return;
         }
         if (!hasStarted(member)) {
             // The last receive of a stopped member has outlasted the topic's deletion, and starts the group anew.
@@ -328,6 +334,11 @@ final class Model {
         }
         remove(message -> message.queue().mayBeOn(brokers), true);
         if (isNewGroup) {
+            readers.getOrDefault(GROUP, Map.of()).forEach((number, claim) -> {
+                if (claim.isAllowed && claim.successes == 0) {
+                    inLastReceive.add(number);
+                }
+            });
             readers.remove(GROUP);
         }
     }

@@ -60,6 +60,21 @@ class ModelTest {
     }
 
     @Test
+    void onlyAStoppedMemberMayStillProcessAMessageOfTheDeletedTopic() {
+        Model model = withMessages(Way.GRPC_KEYS, From.FIRST, Outcome.GOOD, Outcome.GOOD);
+        model.started(0);
+        model.stopped(0);
+        model.lost(List.of("a"), true);
+
+        model.delivered(0, 0, true);
+        assertThat(broken(model)).isEmpty();
+
+        model.started(1);
+        model.delivered(1, 1, true);
+        assertThat(broken(model)).containsExactly(Rule.BEFORE_START);
+    }
+
+    @Test
     void aDisturbanceExplainsARepeatOnlyUntilTheCommit() {
         Model model = withMessages(Way.PUSH, From.FIRST, Outcome.GOOD);
         model.started(0);
