@@ -41,6 +41,7 @@ class RemedyCoverageTest {
             "doctor",
             "group describe",
             "group list",
+            "mirror status",
             "quota list",
             "storage status");
 
