@@ -74,7 +74,8 @@ class SecuredClientsTest {
                         .requestTimeout(Inspector.TIMEOUT)
                         .connect()) {
             String master = inspector.awaitHealthy(2);
-            List.of("V5_5_0", "V4_9_7", "java", "node", "ours").forEach(name -> addTeam(inspector, master, name));
+            Release.ofThisRun().forEach(release -> addTeam(inspector, master, release.name()));
+            List.of("java", "node", "ours").forEach(name -> addTeam(inspector, master, name));
             int slavePort = grpcPorts.get(brokers.get(0).address.equals(master) ? 1 : 0);
             PopPeers peers = new PopPeers(lab);
             List<Application> applications = new ArrayList<>(List.of(
