@@ -81,6 +81,11 @@ const orders = {
     return [receipt.recallHandle];
   },
 
+  async shutdown() {
+    await producer.shutdown();
+    return [];
+  },
+
   async recall(topic, handle) {
     await producer.recallMessage(topic, handle);
     return [];

@@ -2,6 +2,7 @@ package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.Endpoints;
+import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.Settings;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import java.util.List;
@@ -14,6 +15,17 @@ record Entrance(BrokerCore core, Brokers brokers) {
         caller.connection().calledNanos().set(core.clock().monotonicNanos());
         if (brokers.isProxy()) {
             core.enteringClients().entered(caller.clientId(), caller.connection());
+        } else {
+            core.enteringClients().pinned().renew(caller.clientId(), caller.connection());
+        }
+    }
+
+    /** A producer that keeps its first route depends on this broker for the messages that it retries nowhere else. */
+    void sent(Caller caller, MessageType type) {
+        if ((type == MessageType.FIFO || type == MessageType.TRANSACTION)
+                && !brokers.isProxy()
+                && caller.sdk().has(Sdk.Bug.KEEPS_FIRST_ROUTE)) {
+            core.enteringClients().pinned().add(caller.clientId(), caller.connection());
         }
     }
 

@@ -45,6 +45,7 @@ final class Producing {
     private final Statuses statuses;
     private final SendTargets targets;
     private final Traces traces;
+    private final Entrance entrance;
 
     Producing(BrokerCore core, Brokers brokers, SendTargets targets, ClientSessions sessions, Statuses statuses) {
         this.core = core;
@@ -53,6 +54,7 @@ final class Producing {
         this.statuses = statuses;
         this.targets = targets;
         traces = new Traces(core);
+        entrance = new Entrance(core, brokers);
     }
 
     /** Nothing is stored unless all messages are valid. */
@@ -78,6 +80,7 @@ final class Producing {
             hasKeys |= checked.orderingKey() != null;
             messages.add(checked);
         }
+        entrance.sent(caller, messages.get(0).type());
         return targets.candidates(topic, own, hasKeys).thenCompose(candidates -> send(messages, caller, candidates));
     }
 

@@ -31,6 +31,8 @@ record Sdk(Language language, String version) {
         RECEIVES_AFTER_SHUTDOWN(Language.NODE_JS, ALL_VERSIONS),
         /** A client that has shut down may go on reopening its telemetry stream, with its settings. */
         RECONNECTS_AFTER_SHUTDOWN(Language.NODE_JS, ALL_VERSIONS),
+        /** Its producer keeps a topic's first route, and tries only one broker for a message group or a transaction. */
+        KEEPS_FIRST_ROUTE(Language.NODE_JS, "1.0.8"),
         /** It takes the seconds of an exponential retry policy for milliseconds. */
         READS_SECONDS_AS_MILLIS(Language.NODE_JS, "1.0.8"),
         /** It replaces an exponential retry policy by attempts that are a second apart. */

@@ -41,6 +41,11 @@ public final class GrpcClient {
         order("recall", topic, handle);
     }
 
+    /** Only for Node.js. */
+    public void shutDownProducer() {
+        order("shutdown");
+    }
+
     /** {@code end} is commit, rollback, or anything else to leave the commit to the transaction check. */
     public void transact(String topic, String body, String end) {
         order("transact", topic, body, end);

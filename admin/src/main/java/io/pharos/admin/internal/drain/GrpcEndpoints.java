@@ -44,6 +44,14 @@ final class GrpcEndpoints {
         own.failures()
                 .forEach(failure ->
                         blockers.add(Blocker.unchecked("gRPC clients of " + failure.target(), failure.detail())));
+        own.value().values().stream()
+                .flatMap(answer -> answer.pinned().stream())
+                .collect(Collectors.groupingBy(Client::endpoint, TreeMap::new, Collectors.toList()))
+                .forEach((endpoint, producers) -> {
+                    if (!isIgnored(endpoint, ignored, warnings)) {
+                        blockers.add(pinnedBlocker(endpoint, producers));
+                    }
+                });
         List<Client> entering = own.value().values().stream()
                 .flatMap(answer -> answer.clients().stream())
                 .toList();
@@ -53,8 +61,7 @@ final class GrpcEndpoints {
         Collection<ListGrpcClients.Answer> others =
                 read(client, replicas.getOrDefault(false, List.of())).value().values();
         dependent(entering, others).forEach((endpoint, clients) -> {
-            if (ignored.contains(endpoint)) {
-                warnings.add("ignored: gRPC endpoint " + Quoted.bounded(endpoint));
+            if (isIgnored(endpoint, ignored, warnings)) {
                 return;
             }
             blockers.add(blocker(endpoint, clients));
@@ -67,6 +74,15 @@ final class GrpcEndpoints {
         return blockers;
     }
 
+    /** Warns once of an endpoint that is ignored. */
+    private static boolean isIgnored(String endpoint, Set<String> ignored, List<String> warnings) {
+        String warning = "ignored: gRPC endpoint " + Quoted.bounded(endpoint);
+        if (ignored.contains(endpoint) && !warnings.contains(warning)) {
+            warnings.add(warning);
+        }
+        return ignored.contains(endpoint);
+    }
+
     private static Partial<Map<String, ListGrpcClients.Answer>> read(AdminClient client, List<String> addresses) {
         return client.gather(
                 addresses,
@@ -75,7 +91,7 @@ final class GrpcEndpoints {
                                 new ListGrpcClients(),
                                 ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                                 ListGrpcClients.Answer::decode)
-                        .orElse(new ListGrpcClients.Answer(List.of(), List.of())));
+                        .orElse(new ListGrpcClients.Answer(List.of(), List.of(), List.of())));
     }
 
     /** The clients by endpoint, without the endpoints that lead to the replicas of other groups. */
@@ -97,13 +113,27 @@ final class GrpcEndpoints {
                 .collect(Collectors.groupingBy(Client::endpoint, TreeMap::new, Collectors.toList()));
     }
 
-    private static Blocker blocker(String endpoint, List<Client> clients) {
-        List<String> names = clients.stream()
+    private static List<String> names(List<Client> clients) {
+        return clients.stream()
                 .map(client -> Quoted.bounded(client.clientId()) + " at "
                         + client.address().replaceFirst(":\\d+$", ""))
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    private static Blocker pinnedBlocker(String endpoint, List<Client> producers) {
+        return Blocker.of(
+                Blocker.Kind.GRPC_CLIENT,
+                "gRPC producers at " + Quoted.bounded(endpoint),
+                producers.size(),
+                producers.size() + " producers keep their first route, which leads to this broker: "
+                        + Examples.of(names(producers), MAX_NAMED_CLIENTS)
+                        + "; restart them during the drain, or use --ignore-endpoint " + Quoted.bounded(endpoint));
+    }
+
+    private static Blocker blocker(String endpoint, List<Client> clients) {
+        List<String> names = names(clients);
         String named = names.size() + " clients enter the cluster only through this broker: "
                 + Examples.of(names, MAX_NAMED_CLIENTS)
                 + "; give them the address of another broker or of a load balancer";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.internal.grpc.ListGrpcClients.Answer;
 import io.pharos.protocol.internal.grpc.ListGrpcClients.Client;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ class GrpcEndpointsTest {
 
     /** The endpoints that block, while broker b has these clients. */
     private static Set<String> blocking(List<Client> entering, Client... atB) {
-        return GrpcEndpoints.dependent(entering, List.of(new Answer(List.of("b:8081"), List.of(atB))))
+        return GrpcEndpoints.dependent(entering, List.of(new Answer(List.of("b:8081"), List.of(atB), List.of())))
                 .keySet();
     }
 
@@ -25,6 +26,14 @@ class GrpcEndpointsTest {
 
         assertThat(blocking(entering)).containsExactly("a:8081", "lb:443");
         assertThat(blocking(entering, client("1", ""))).containsExactly("a:8081");
+    }
+
+    @Test
+    void responseOfRelease12HasNoPinnedProducers() {
+        String body = "{\"endpoints\":[{\"address\":\"b:8081\"}],\"clients\":[]}";
+
+        assertThat(Answer.decode(StandardCharsets.UTF_8.encode(body)))
+                .isEqualTo(new Answer(List.of("b:8081"), List.of(), List.of()));
     }
 
     @Test

@@ -21,6 +21,7 @@ public final class EnteringClients {
 
     private final Clock clock;
     private final Cache<String, Client> clients;
+    private final PinnedProducers pinned;
 
     /** A client's connection. */
     public interface Link {
@@ -48,12 +49,22 @@ public final class EnteringClients {
 
     public EnteringClients(Clock clock) {
         this.clock = clock;
-        clients = Caffeine.newBuilder()
+        clients = byClientId(clock);
+        pinned = new PinnedProducers(byClientId(clock));
+    }
+
+    private static <T> Cache<String, T> byClientId(Clock clock) {
+        return Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .ticker(clock::monotonicNanos)
                 .expireAfterAccess(LIFETIME)
                 .maximumSize(MAX_CLIENTS)
                 .build();
+    }
+
+    /** The producers that depend on this replica, wherever they enter. */
+    public PinnedProducers pinned() {
+        return pinned;
     }
 
     /** A client has called. */
@@ -72,6 +83,7 @@ public final class EnteringClients {
     /** A client has shut down. */
     public void left(String clientId) {
         clients.invalidate(clientId);
+        pinned.remove(clientId);
     }
 
     /** Those that have called lately, and have not closed their connection. */

@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * LIST_GRPC_CLIENTS (31076): the gRPC clients for which one replica is the entry to the cluster. In {@code PROXY} mode those
- * are all that call it, and in {@code DIRECT} mode those that query their routes there.
+ * LIST_GRPC_CLIENTS (31076): the gRPC clients for which one replica is the entry to the cluster, and the producers that call it
+ * whatever the routes say. In {@code PROXY} mode the former are all that call it, and in {@code DIRECT} mode those that query
+ * their routes there.
  *
  * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ and Pharos 1.1.0.
  */
@@ -27,23 +28,24 @@ public record ListGrpcClients() implements HeaderRequest {
 
     private record Endpoint(String address) {}
 
-    private record Body(List<Endpoint> endpoints, List<Client> clients) {}
+    private record Body(List<Endpoint> endpoints, List<Client> clients, List<Client> pinned) {}
 
     /**
      * The body of the response.
      *
      * @param endpoints where the replica advertises gRPC, as {@code host:port}
+     * @param pinned the producers that call this replica whatever the routes say, each with the replica's first endpoint; empty from 1.2.0
      */
-    public record Answer(List<String> endpoints, List<Client> clients) {
+    public record Answer(List<String> endpoints, List<Client> clients, List<Client> pinned) {
         private static final JsonMapper JSON = JsonMapper.STRICT.sorted(type -> type != Body.class);
 
         public byte[] encode() {
-            return JSON.encode(new Body(endpoints.stream().map(Endpoint::new).toList(), clients));
+            return JSON.encode(new Body(endpoints.stream().map(Endpoint::new).toList(), clients, pinned));
         }
 
         public static Answer decode(ByteBuffer body) {
             Body read = JSON.decode("gRPC clients", body, Body.class);
-            return new Answer(read.endpoints.stream().map(Endpoint::address).toList(), read.clients);
+            return new Answer(read.endpoints.stream().map(Endpoint::address).toList(), read.clients, read.pinned);
         }
     }
 }

@@ -149,8 +149,8 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                 .on(
                         broker.pool(Pool.ADMIN),
                         ListGrpcClients.SPEC,
-                        Handler.answering((request, exchange) ->
-                                Reply.ok(new ListGrpcClients.Answer(advertisedEndpoints(), entering.list()).encode())))
+                        Handler.answering(
+                                (request, exchange) -> Reply.ok(grpcClients().encode())))
                 .on(broker.pool(Pool.ADMIN), ReconnectGrpcClients.SPEC, Handler.answering((request, exchange) -> {
                     entering.reconnect(request.endpoint());
                     return Reply.OK;
@@ -159,6 +159,14 @@ public final class FrontEndFeature implements Feature, BrokerCore {
             stopGrpc.run();
             cluster.close();
         });
+    }
+
+    private ListGrpcClients.Answer grpcClients() {
+        List<String> endpoints = advertisedEndpoints();
+        return new ListGrpcClients.Answer(
+                endpoints,
+                entering.list(),
+                endpoints.isEmpty() ? List.of() : entering.pinned().list(endpoints.get(0)));
     }
 
     private List<String> advertisedEndpoints() {
