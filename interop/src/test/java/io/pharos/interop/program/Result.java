@@ -12,9 +12,14 @@ record Result(String name, Program program, Optional<Violation> violation, int r
         return violation.isPresent() && violation.get().rule() == rule;
     }
 
-    /** A run that has failed has ended early, so its count says nothing. */
+    /**
+     * A run that has failed has ended early, so its count says nothing. Neither does one with a freeze: only Pharos gives the
+     * frozen member's queues to the others, and that member then resumes with what it has fetched.
+     */
     boolean repeatsMoreThan(Result other) {
-        return other.violation.isEmpty() && repeats > other.repeats;
+        return other.violation.isEmpty()
+                && !program.faults().contains(Step.Fault.FREEZE_CONSUMERS)
+                && repeats > other.repeats;
     }
 
     Result failing(Violation reason) {
