@@ -547,6 +547,20 @@ class KeyMovesTest {
     }
 
     @Test
+    void removedGroupGetsItsSlotsBackWhenItIsAdded() throws Exception {
+        start("-q 1");
+        cluster.ok("topic rebalance orders");
+        cluster.stopBroker("broker-a");
+        cluster.ok("broker remove broker-a -y");
+        startBroker("broker-a");
+        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
+
+        cluster.ok("broker add broker-a -y");
+
+        assertThat(slots().routeText()).isEqualTo("broker-a:1;broker-b:1");
+    }
+
+    @Test
     void forcedDrainLeavesNoSlotsIfTheMastersCannotCallEachOther() throws Exception {
         start("-q 1");
         for (String name : List.of("broker-a", "broker-b")) {
