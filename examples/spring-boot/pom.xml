@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <pharos.version>1.3.0</pharos.version>
+    <pharos.version>1.4.0</pharos.version>
   </properties>
 
   <dependencyManagement>

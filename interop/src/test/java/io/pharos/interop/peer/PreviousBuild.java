@@ -16,11 +16,13 @@ import java.util.stream.Stream;
 
 /** An earlier release. It is built from the git history once, and its jars stay in {@code ~/.cache/pharos-releases}. */
 public enum PreviousBuild {
-    LAST_RELEASE("25d3bb11"),
+    LAST_RELEASE("310ea211"),
     /** Has the faults that the programs with Apache RocketMQ's clients must find. */
     RELEASE_1_1_0("419cbb6c"),
     /** Has faults where two delivery features meet. */
     RELEASE_1_2_0("25d3bb11"),
+    /** Changed the meaning of some commands, and lists dead broker groups in routes. */
+    RELEASE_1_3_0("310ea211"),
     WITHOUT_CATALOG("25d3bb11"),
     WITHOUT_FEATURE_LEVELS("e28083e");
 
