@@ -406,17 +406,16 @@ public final class NameServer implements AutoCloseable {
     }
 
     private RouteSettings routeSettings(LiveSettings live) {
-        Map<String, String> orderConf = PublishedSlots.routeTexts(kv);
-        if (live.orderMessageEnable()) {
-            kv.namespace(KvStore.ORDER_TOPICS).ifPresent(orderConf::putAll);
-        }
+        Map<String, String> orderConf =
+                live.orderMessageEnable() ? kv.namespace(KvStore.ORDER_TOPICS).orElse(Map.of()) : Map.of();
         return new RouteSettings(
                 live.supportActingMaster(),
                 live.notifyMinBrokerIdChanged(),
                 orderTopics.valid(orderConf),
                 live.needWaitForService() ? Duration.ofSeconds(live.waitSecondsForService()) : Duration.ZERO,
                 RouteSettings.DEFAULT.defaultTimeout(),
-                ProbeSetup.of(config));
+                ProbeSetup.of(config),
+                PublishedSlots.fixed(kv));
     }
 
     /** The threads and services that start first, grouped so that a failed startup can close them. */

@@ -122,7 +122,10 @@ final class Generator {
                         default -> List.of(new MoveSteps.Receive(broker, dice.oneOf(1, 4, 32)));
                     });
         }
-        steps.addAll(List.of(new MoveSteps.FinishAll(), new MoveSteps.UndrainAll()));
+        steps.addAll(List.of(
+                new MoveSteps.RouteDuringOutage(dice.any(List.of("a", "b"))),
+                new MoveSteps.FinishAll(),
+                new MoveSteps.UndrainAll()));
         if (kind != KeyedApplication.Kind.LITE) {
             steps.addAll(List.of(new MoveSteps.Replay(), new MoveSteps.FinishAll()));
         }

@@ -35,14 +35,12 @@ public final class PublishedSlots {
         this.clock = clock;
     }
 
-    /** The {@code orderTopicConf} of each topic that has fixed slots. */
-    public static Map<String, String> routeTexts(KvStore kv) {
-        Map<String, String> texts = new HashMap<>();
-        kv.namespace(NAMESPACE)
-                .orElse(Map.of())
-                .forEach((topic, text) -> texts.put(topic, parseStored(text).routeText()));
-        texts.values().removeIf(String::isEmpty);
-        return texts;
+    /** The slots of each topic that has fixed ones. */
+    public static Map<String, Slots> fixed(KvStore kv) {
+        Map<String, Slots> slots = new HashMap<>();
+        kv.namespace(NAMESPACE).orElse(Map.of()).forEach((topic, text) -> slots.put(topic, parseStored(text)));
+        slots.values().removeIf(stored -> !stored.isFixed());
+        return Map.copyOf(slots);
     }
 
     private static Slots parseStored(String text) {

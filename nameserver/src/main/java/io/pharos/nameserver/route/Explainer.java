@@ -64,7 +64,7 @@ final class Explainer {
                 clock.wallMillis(),
                 outcome(request, decision, ready),
                 revision,
-                decision.topic().orderConf(),
+                decision.orderConf(),
                 parts.stream().map(part -> broker(decision, part, now)).toList(),
                 decision.parts().size() - parts.size(),
                 left);

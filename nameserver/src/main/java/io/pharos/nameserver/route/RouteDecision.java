@@ -98,12 +98,32 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
                 }
             }
         }
-        // Apache RocketMQ's producers ignore the permissions of a route that lists its queues in order.
-        boolean isFenced = topic.fence().everywhere()
+        return new TopicRoute(brokers, queues, filters, orderConf(), mappings(), reservedQueues);
+    }
+
+    /** The {@code orderTopicConf} of the response; null for none. */
+    @Nullable
+    String orderConf() {
+        QueueOrder order = topic.order();
+        return order == null ? null : order.textFor(this);
+    }
+
+    /** Whether fences stop the writes to the topic on all its groups. */
+    boolean isFenced() {
+        return topic.fence().everywhere()
                 || parts.stream()
                         .allMatch(part -> part.group().fenced() || topic.fence().holdsOn(part.group()));
-        String orderConf = isFenced ? null : topic.orderConf();
-        return new TopicRoute(brokers, queues, filters, orderConf, mappings(), reservedQueues);
+    }
+
+    /** The number of queues of each group that a producer may write to. */
+    Map<String, Integer> writableQueues() {
+        Map<String, Integer> queues = new HashMap<>();
+        for (Part part : parts) {
+            if (part.isWritable()) {
+                queues.put(part.group().name(), part.queues().writeQueues());
+            }
+        }
+        return queues;
     }
 
     private @Nullable Map<String, QueueMapping> mappings() {

@@ -1,5 +1,6 @@
 package io.pharos.nameserver.route;
 
+import io.pharos.protocol.internal.order.Slots;
 import java.time.Duration;
 import java.util.Map;
 
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param serviceWait the time after startup during which possibly incomplete responses are withheld; zero for none
  * @param defaultTimeout the positive timeout of a broker that registers without one
  * @param liveness the settings of broker failure detection
+ * @param slots the fixed slots by topic; immutable, not copied. Not part of the public API.
  */
 public record RouteSettings(
         boolean supportActingMaster,
@@ -20,8 +22,20 @@ public record RouteSettings(
         Map<String, String> orderConf,
         Duration serviceWait,
         Duration defaultTimeout,
-        Liveness liveness) {
+        Liveness liveness,
+        Map<String, Slots> slots) {
     /** Apache RocketMQ's defaults. */
     public static final RouteSettings DEFAULT =
             new RouteSettings(false, false, Map.of(), Duration.ZERO, Duration.ofMinutes(2), Liveness.DEADLINES_ALONE);
+
+    /** Creates settings without slots. */
+    public RouteSettings(
+            boolean supportActingMaster,
+            boolean notifyMinBrokerIdChanged,
+            Map<String, String> orderConf,
+            Duration serviceWait,
+            Duration defaultTimeout,
+            Liveness liveness) {
+        this(supportActingMaster, notifyMinBrokerIdChanged, orderConf, serviceWait, defaultTimeout, liveness, Map.of());
+    }
 }

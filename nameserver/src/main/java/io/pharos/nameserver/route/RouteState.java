@@ -78,7 +78,7 @@ final class RouteState {
 
     final void configure(RouteSettings next) {
         settings = next;
-        view.configure(next.supportActingMaster(), next.orderConf());
+        view.configure(next.supportActingMaster(), QueueOrder.of(next));
     }
 
     Fences fences() {

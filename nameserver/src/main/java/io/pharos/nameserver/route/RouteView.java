@@ -19,7 +19,7 @@ final class RouteView {
     private final ConcurrentHashMap<String, Topic> topics = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Group> groups = new ConcurrentHashMap<>();
     private boolean acting;
-    private Map<String, String> orderConf = Map.of();
+    private Map<String, QueueOrder> orders = Map.of();
     private Map<String, TopicFence> fences = Map.of();
     private final RemovalHistory departures = new RemovalHistory();
     private volatile Consumer<String> listener = topic -> {};
@@ -102,7 +102,7 @@ final class RouteView {
     /** Writer only: adds or replaces one group's entry for a topic. */
     void put(String topic, Group group, QueueData queue, @Nullable QueueMapping mapping) {
         Topic old = topics.get(topic);
-        Topic base = old == null ? Topic.absent(topic, 0).under(0, acting, orderConf.get(topic), fenceOf(topic)) : old;
+        Topic base = old == null ? Topic.absent(topic, 0).under(0, acting, orders.get(topic), fenceOf(topic)) : old;
         Topic next = base.with(nextRevision(), group, queue, mapping);
         topics.put(topic, next);
         count(next.bytes() - (old == null ? 0 : old.bytes()));
@@ -135,7 +135,7 @@ final class RouteView {
         for (String name : names) {
             Topic topic = topics.get(name);
             if (topic != null) {
-                topics.put(topic.name(), topic.under(nextRevision(), topic.acting(), topic.orderConf(), topic.fence()));
+                topics.put(topic.name(), topic.under(nextRevision(), topic.acting(), topic.order(), topic.fence()));
                 listener.accept(topic.name());
             }
         }
@@ -146,17 +146,16 @@ final class RouteView {
     }
 
     /** Writer only: applies settings. Topics whose response changes get a new revision. */
-    void configure(boolean newActing, Map<String, String> newOrderConf) {
-        if (acting == newActing && orderConf.equals(newOrderConf)) {
+    void configure(boolean newActing, Map<String, QueueOrder> newOrders) {
+        if (acting == newActing && orders.equals(newOrders)) {
             return;
         }
         acting = newActing;
-        orderConf = newOrderConf;
+        orders = newOrders;
         for (Topic topic : topics.values()) {
-            String order = newOrderConf.get(topic.name());
+            QueueOrder order = newOrders.get(topic.name());
             boolean otherRules = topic.acting() != newActing;
-            boolean responseChanged =
-                    (otherRules && topic.hasGroupToActFor()) || !Objects.equals(order, topic.orderConf());
+            boolean responseChanged = (otherRules && topic.hasGroupToActFor()) || !Objects.equals(order, topic.order());
             if (responseChanged || otherRules) {
                 topics.put(
                         topic.name(),
@@ -184,7 +183,7 @@ final class RouteView {
                         topic.under(
                                 responseChanged ? nextRevision() : topic.revision(),
                                 topic.acting(),
-                                topic.orderConf(),
+                                topic.order(),
                                 fence));
                 if (responseChanged) {
                     listener.accept(topic.name());

@@ -29,7 +29,7 @@ final class Topic {
     private final QueueData[] queues;
     private final @Nullable QueueMapping @Nullable [] mappings;
     private final boolean acting;
-    private final @Nullable String orderConf;
+    private final @Nullable QueueOrder order;
     private final TopicFence fence;
 
     private Topic(
@@ -39,7 +39,7 @@ final class Topic {
             QueueData[] queues,
             @Nullable QueueMapping @Nullable [] mappings,
             boolean acting,
-            @Nullable String orderConf,
+            @Nullable QueueOrder order,
             TopicFence fence) {
         this.name = name;
         this.revision = revision;
@@ -47,7 +47,7 @@ final class Topic {
         this.queues = queues;
         this.mappings = mappings;
         this.acting = acting;
-        this.orderConf = orderConf;
+        this.order = order;
         this.fence = fence;
     }
 
@@ -143,10 +143,10 @@ final class Topic {
         return acting;
     }
 
-    /** Its order configuration; null for none. */
+    /** Null if its routes list no queues in order. */
     @Nullable
-    String orderConf() {
-        return orderConf;
+    QueueOrder order() {
+        return order;
     }
 
     /** Whether one of its groups has no master and allows a slave to act as the master. */
@@ -160,8 +160,8 @@ final class Topic {
     }
 
     /** Returns a copy with other settings and another fence. */
-    Topic under(long newRevision, boolean newActing, @Nullable String newOrderConf, TopicFence newFence) {
-        return new Topic(name, newRevision, groups, queues, mappings, newActing, newOrderConf, newFence);
+    Topic under(long newRevision, boolean newActing, @Nullable QueueOrder newOrder, TopicFence newFence) {
+        return new Topic(name, newRevision, groups, queues, mappings, newActing, newOrder, newFence);
     }
 
     /** The topic with one group's entry added or replaced. */
@@ -174,7 +174,7 @@ final class Topic {
         newGroups[index] = group;
         newQueues[index] = queue;
         return new Topic(
-                name, newRevision, newGroups, newQueues, mappingsWith(size, index, mapping), acting, orderConf, fence);
+                name, newRevision, newGroups, newQueues, mappingsWith(size, index, mapping), acting, order, fence);
     }
 
     /** The topic without one group's entry; the same value when there is none. */
@@ -198,7 +198,7 @@ final class Topic {
             }
         }
         return new Topic(
-                name, newRevision, newGroups, newQueues, anyMapping ? newMappings : null, acting, orderConf, fence);
+                name, newRevision, newGroups, newQueues, anyMapping ? newMappings : null, acting, order, fence);
     }
 
     private @Nullable QueueMapping @Nullable [] mappingsWith(int size, int index, @Nullable QueueMapping mapping) {

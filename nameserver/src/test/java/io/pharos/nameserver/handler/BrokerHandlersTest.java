@@ -298,6 +298,6 @@ class BrokerHandlersTest {
         assertThat(server.call(new PublishSlots("orders", "a", "6 true a:many")).remark())
                 .contains("slots not stored");
 
-        assertThat(PublishedSlots.routeTexts(server.kv)).isEqualTo(Map.of("orders", "a:2;b:2"));
+        assertThat(PublishedSlots.fixed(server.kv).get("orders").routeText()).isEqualTo("a:2;b:2");
     }
 }

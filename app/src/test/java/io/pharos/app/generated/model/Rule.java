@@ -35,6 +35,7 @@ public enum Rule {
     MEMBERS("A command reports each broker group that it has missed.", "cluster/nameserver.md"),
     STORE("A store is its group's identity, and its offsets count in no other.", "cluster/nameserver.md"),
     KEYS("A key stays with its broker group while that is a member.", "cluster/nameserver.md"),
+    ROUTE("A route sends producers only to queues that accept writes.", "cluster/nameserver.md"),
     LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
     PRIORITY("A pop is filled from the highest priority down.", "applications/priorities.md"),
     LANES("Each message goes to exactly one of a base group and its lanes.", "applications/lanes.md"),

@@ -24,6 +24,10 @@ import io.pharos.app.generated.model.KeyOrder;
 import io.pharos.app.generated.model.Message;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.base.Clock;
+import io.pharos.client.internal.Route;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.route.RouteCodec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -237,6 +241,39 @@ public final class MoveSteps {
                     byFence
                             ? stops.liftFence(broker, null)
                             : stops.setOnBrokers(scope, Map.of("brokerPermission", "6")));
+        }
+    }
+
+    /** An ordinary outage after the earlier changes, as a producer sees it that only follows routes. */
+    public record RouteDuringOutage(String broker) implements Step {
+        @Override
+        public String sentence() {
+            return "Fetch the route while " + broker + " is down, and start it again";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.moves != null && world.isUp(broker);
+        }
+
+        @Override
+        public void run(World world) {
+            world.cluster.stop(broker);
+            for (String nameServer : world.cluster.nameServers()) {
+                world.admin()
+                        .find(
+                                nameServer,
+                                new GetRouteInfo(TOPIC, true, false, null),
+                                ResponseCode.TOPIC_NOT_EXIST,
+                                RouteCodec::decode)
+                        .map(found -> Route.of(TOPIC, found))
+                        .ifPresent(route -> Rule.ROUTE.check(
+                                route.writable().containsAll(route.fixedOrder()),
+                                () -> "the route lists " + route.source().orderTopicConf() + ", but offers "
+                                        + route.writable()));
+            }
+            world.cluster.start(broker);
+            world.reconnect();
         }
     }
 

@@ -41,6 +41,23 @@ public final class SlotPlans {
         return new Slots(0, slots.unified(), runs, queues);
     }
 
+    /**
+     * Puts all slots into the queues of some groups. A slot stays where it is if its group is among them and has enough queues.
+     *
+     * @param queues the positive number of queues by broker group; not empty
+     */
+    public static Slots confine(Slots slots, Map<String, Integer> queues) {
+        Slots confined = new Slots(0, slots.unified(), slots.runs(), queues);
+        for (String owner : slots.owners()) {
+            if (!queues.containsKey(owner)) {
+                confined = leave(confined, owner, queues.keySet());
+            }
+        }
+        List<Run> runs = new ArrayList<>();
+        confined.runs().forEach(run -> append(runs, run, queues));
+        return new Slots(0, slots.unified(), runs, queues);
+    }
+
     /** Gives a group the slots that it had before, or else its share. Only the donors give up slots. */
     public static Slots join(Slots slots, String joining, int queueCount, Set<String> donors) {
         Map<String, Integer> queues = new TreeMap<>(slots.queues());

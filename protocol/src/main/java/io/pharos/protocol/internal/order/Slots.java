@@ -60,6 +60,11 @@ public record Slots(long version, boolean unified, List<Run> runs, Map<String, I
         return !runs.isEmpty();
     }
 
+    /** Whether each owner has one run, in the order in which producers list the queues of a route. */
+    public boolean isPlain() {
+        return runs.stream().map(Run::broker).toList().equals(List.copyOf(owners()));
+    }
+
     /** These slots as the successor of others. The time keeps the versions of a recreated topic above its old ones. */
     public Slots after(Slots previous, long nowMillis) {
         return new Slots(Math.max(previous.version + 1, nowMillis), unified, runs, queues);

@@ -43,6 +43,24 @@ class SlotPlansTest {
                                     : SlotPlans.join(slots, broker, 1 + random.nextInt(8), others.keySet()),
                             broker);
                 }
+                checkConfined(slots, new Random(31L * seed + step));
+            }
+        }
+    }
+
+    private static void checkConfined(Slots slots, Random random) {
+        Map<String, Integer> queues = new TreeMap<>();
+        for (int count = 1 + random.nextInt(3); count > 0; count--) {
+            queues.put(String.valueOf((char) ('a' + random.nextInt(4))), 1 + random.nextInt(8));
+        }
+        List<Place> confined = SlotPlans.confine(slots, queues).places();
+        assertThat(confined)
+                .hasSameSizeAs(slots.places())
+                .allMatch(place -> place.queueId() < queues.getOrDefault(place.broker(), 0));
+        for (int slot = 0; slot < confined.size(); slot++) {
+            Place before = slots.places().get(slot);
+            if (before.queueId() < queues.getOrDefault(before.broker(), 0)) {
+                assertThat(confined.get(slot)).isEqualTo(before);
             }
         }
     }
