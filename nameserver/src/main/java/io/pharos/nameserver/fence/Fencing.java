@@ -10,6 +10,7 @@ import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
@@ -78,24 +79,27 @@ public final class Fencing {
         return routes.topicsOn(brokerName);
     }
 
-    /** Sets a fence, replacing any decision for its key. See {@link SetFence} for the result. */
+    /** Sets a fence, also for a member that is down, and replaces any decision for its key. See {@link SetFence} for the result. */
     public CompletionStage<Integer> set(SetFence request, Decision.By by) {
         String operation = "SET_FENCE";
         String topic = orEmpty(request.topic());
         String brokerName = orEmpty(request.brokerName());
         String cluster = orEmpty(request.cluster());
+        AbsentGroup down = routes.absent(brokerName);
         if (!brokerName.isEmpty()) {
-            Group group = registered(operation, brokerName);
-            if (!cluster.isEmpty() && !cluster.equals(group.cluster())) {
+            String actual = down == null ? registered(operation, brokerName).cluster() : down.cluster();
+            if (!cluster.isEmpty() && !cluster.equals(actual)) {
                 throw refused(
                         operation,
-                        "broker[" + Quoted.bounded(brokerName) + "] is in cluster[" + group.cluster()
-                                + "] and not in cluster[" + Quoted.bounded(cluster) + "]");
+                        "broker[" + Quoted.bounded(brokerName) + "] is in cluster[" + actual + "] and not in cluster["
+                                + Quoted.bounded(cluster) + "]");
             }
-            cluster = group.cluster();
+            cluster = actual;
         }
         FenceKey key = checked(operation, new FenceKey(topic, cluster, brokerName));
-        if (!key.isBroker() && !routes.has(topic, brokerName)) {
+        if (!key.isBroker()
+                && !routes.has(topic, brokerName)
+                && (down == null || !down.writableQueues().containsKey(topic))) {
             throw refused(
                     operation, key.shown() + " does not exist; see 'topicRoute' for the brokers that have a topic");
         }

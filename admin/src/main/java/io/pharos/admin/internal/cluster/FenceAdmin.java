@@ -143,8 +143,12 @@ public final class FenceAdmin {
         return "write permission added to all topics of the broker";
     }
 
-    private String nameOf(String nameOrAddress) {
-        return Survey.one(client, nameOrAddress).name();
+    /** The name of a registered broker group, or of a member that is down. */
+    public String nameOf(String nameOrAddress) {
+        Roster members = Survey.of(client, Scope.ALL, BrokerClient::ref).members();
+        return members.isMember(nameOrAddress)
+                ? nameOrAddress
+                : members.broker(nameOrAddress).name();
     }
 
     /** Whether a name server has a fence. */

@@ -22,11 +22,11 @@ public record OrderedStops(AdminClient client) {
     public List<Outcome> setFence(
             @Nullable String broker, @Nullable String topic, String reason, @Nullable Duration lifetime) {
         FenceAdmin.checkReason(reason);
-        Supplier<List<Outcome>> change = () -> new FenceAdmin(client).set(broker, topic, reason, lifetime);
+        FenceAdmin fences = new FenceAdmin(client);
+        Supplier<List<Outcome>> change = () -> fences.set(broker, topic, reason, lifetime);
         return broker == null
                 ? change.get()
-                : new KeyMoves(client)
-                        .stopping(Set.of(Survey.one(client, broker).name()), topic, change);
+                : new KeyMoves(client).stopping(Set.of(fences.nameOf(broker)), topic, change);
     }
 
     /** See {@link FenceAdmin#lift}. */
