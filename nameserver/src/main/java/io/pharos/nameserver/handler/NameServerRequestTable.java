@@ -176,8 +176,7 @@ public final class NameServerRequestTable {
                 .onEventLoop(GetRouteInfo.SPEC, answering(query::route))
                 .onEventLoop(
                         RegisterBroker.SPEC,
-                        new RegisterBrokerHandler(
-                                routes, kv, config, subjects.owners(), pools.decoding(), registrations, internals))
+                        new RegisterBrokerHandler(subjects, pools.decoding(), registrations, internals))
                 .onEventLoop(BrokerHeartbeat.SPEC, answering(broker::heartbeat))
                 .onEventLoop(QueryDataVersion.SPEC, answering(broker::dataVersion))
                 .onEventLoop(UnregisterBroker.SPEC, broker::unregister)

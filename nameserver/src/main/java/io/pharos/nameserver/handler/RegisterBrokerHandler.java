@@ -2,6 +2,7 @@ package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.LiveSettings;
+import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
 import io.pharos.nameserver.internal.AddressAliases;
 import io.pharos.nameserver.internal.Applicant;
@@ -10,10 +11,12 @@ import io.pharos.nameserver.internal.RosterService;
 import io.pharos.nameserver.internal.StoreClaimRefused;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.route.BrokerIdentity;
+import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.Origin;
 import io.pharos.nameserver.route.RegistrationHeader;
 import io.pharos.nameserver.route.RegistrationResult;
 import io.pharos.nameserver.route.Routes;
+import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.frame.BodyCrc;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
@@ -25,6 +28,7 @@ import io.pharos.protocol.internal.roster.RemovedGroups;
 import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
+import io.pharos.protocol.internal.roster.WipedPermission;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
@@ -49,25 +53,24 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
     private final KvStore kv;
     private final ConfigStore<LiveSettings> config;
     private final Ownership owners;
+    private final Fencing fencing;
     private final LongFunction<Executor> decoding;
     private final RegistrationObserver observer;
     private final RosterService membership;
     private final AddressAliases aliases;
 
     RegisterBrokerHandler(
-            Routes routes,
-            KvStore kv,
-            ConfigStore<LiveSettings> config,
-            Ownership owners,
+            NameServerRequestTable.Subjects subjects,
             LongFunction<Executor> decoding,
             RegistrationObserver observer,
             Internals internals) {
         membership = internals.membership();
         aliases = internals.aliases();
-        this.routes = routes;
-        this.kv = kv;
-        this.config = config;
-        this.owners = owners;
+        routes = subjects.routes();
+        kv = subjects.kv();
+        config = subjects.config();
+        owners = subjects.owners();
+        fencing = subjects.fencing();
         this.decoding = decoding;
         this.observer = observer;
     }
@@ -194,6 +197,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                         RemovedGroups.FIELD,
                         membership.exchangeNews(broker, exchange.command().ext(), name -> isOwner(name, exchange)));
         fields.put(RouteUsage.FIELD, routes.usage().fieldFor(exchange.command().ext()));
+        fields.put(WipedPermission.FIELD, isWiped(broker) ? "true" : null);
         notices.forEach(fields::put);
         new RegisterBroker.Answer(result.haServerAddress(), result.masterAddress())
                 .toExt()
@@ -205,5 +209,16 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         return kv.encoded(KvStore.ORDER_TOPICS)
                 .map(table -> Reply.ok(response, table))
                 .orElseGet(() -> Reply.ok(response));
+    }
+
+    /** Only a fence that request 205 has set has no reason. */
+    private boolean isWiped(BrokerIdentity broker) {
+        Group group = routes.group(broker.brokerName());
+        FenceKey key = FenceKey.broker(broker.cluster(), broker.brokerName());
+        return group != null
+                && group.fenced()
+                && fencing.list().decisions().stream()
+                        .anyMatch(fence ->
+                                fence.key().equals(key) && fence.reason().isEmpty());
     }
 }

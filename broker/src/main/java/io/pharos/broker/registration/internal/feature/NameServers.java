@@ -94,7 +94,11 @@ public final class NameServers implements AutoCloseable {
                 config.identity().name(),
                 config.identity().address(),
                 AccessKeys.authenticates(config));
-        registrar.describeStore(store::fields, store::responded);
+        FenceWarning fence = new FenceWarning(config.identity().name(), clock);
+        registrar.describeStore(store::fields, (response, brokerId) -> {
+            store.responded(response, brokerId);
+            fence.check(response.ext());
+        });
     }
 
     public static RegistrarSettings settings(BrokerConfig config) {
