@@ -316,7 +316,12 @@ final class BrokerFeatures {
                 access.rules()));
         addLanes(state, consumers);
         var readers = new OrderedReaders(
-                consumers.ordered, state.topics, state.groups, state.offsets.table(), consumers.progress.lag());
+                consumers.ordered,
+                state.topics,
+                state.groups,
+                state.offsets.table(),
+                consumers.progress.lag(),
+                state.stats);
         features.add(new OrderFeature(
                 context, storage, readers, frontEnds.cluster(), consumers.polls, pops.lite, threads.lanes()));
         var tables = new ApacheMaster.Tables(

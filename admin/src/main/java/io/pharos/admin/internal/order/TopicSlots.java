@@ -209,11 +209,34 @@ final class TopicSlots {
         if (!slots().isFixed()) {
             // Slots that could never move would only raise the feature level.
             requireConnected(running(), joining);
+            warnOfPresumedOrder();
         }
         if (!slots().isFixed() || !running().containsAll(joining)) {
             move(slots().isFixed() ? slots() : Slots.of(routedQueues(), slots().unified()), joining, List.of());
         }
         return true;
+    }
+
+    /** Nothing else would tell an operator why a topic that no group reads in order gets slots. */
+    private void warnOfPresumedOrder() {
+        List<GetSlots.Readers> readers = statuses()
+                .filter(GetSlots.Status::readInOrder)
+                .map(GetSlots.Status::readers)
+                .toList();
+        if (readers.isEmpty() || readers.stream().anyMatch(own -> own.expected().isEmpty())) {
+            return;
+        }
+        Set<Long> expected =
+                readers.stream().flatMap(own -> own.expected().stream()).collect(Collectors.toSet());
+        readers.forEach(own -> own.started().forEach(expected::remove));
+        Set<String> names = new TreeSet<>();
+        client.gather(brokers.keySet(), BrokerClient::groups)
+                .value()
+                .values()
+                .forEach(table -> names.addAll(table.keySet()));
+        names.removeIf(name -> !expected.contains(GetSlots.Readers.hashOf(name)));
+        client.warn("topic " + topic + " gets slots, because a group with order has yet to start and may read it"
+                + (names.isEmpty() ? "" : ": " + String.join(", ", names)) + "; see docs/operations/order.md");
     }
 
     /** Tells the brokers that the keys of a topic without slots are about to move, so that deduplication follows them. */

@@ -4,6 +4,7 @@ import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.Deduplication;
@@ -17,6 +18,7 @@ import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -30,9 +32,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which topics are read in order, and how far their groups are. Thread-safe; may read from disk. */
-public record OrderedReaders(OrderedQueues queues, Topics topics, Groups groups, Offsets offsets, GroupLag lag) {
+public record OrderedReaders(
+        OrderedQueues queues, Topics topics, Groups groups, Offsets offsets, GroupLag lag, Statistics statistics) {
     /**
-     * A group with order that has yet to start may read any topic that is marked as ordered, gets keys, or has messages and no group.
+     * A group with order that has yet to start may read any topic that is marked as ordered, gets keys, or has messages and no reader.
      * Orderly consumers that are offline are unknown, so a marked topic also counts if slots raise no feature level. Lite topics always have order.
      *
      * @param only the one topic that the caller needs, or null
@@ -45,6 +48,7 @@ public record OrderedReaders(OrderedQueues queues, Topics topics, Groups groups,
                 .collect(Collectors.toMap(group -> group, lag::topicsOf));
         byGroup.values().forEach(found::addAll);
         boolean hasNewGroup = byGroup.values().stream().anyMatch(Set::isEmpty);
+        Set<String> read = hasNewGroup ? readWithoutOrder(byGroup.keySet()) : Set.of();
         Set<String> presumed = new TreeSet<>();
         topics.all().forEach((name, topic) -> {
             boolean isMarked = topic.order() || "FIFO".equals(topic.attributes().get("message.type"));
@@ -53,7 +57,9 @@ public record OrderedReaders(OrderedQueues queues, Topics topics, Groups groups,
                 found.add(name);
             } else if (hasNewGroup
                     && !found.contains(name)
-                    && (isMarked || getsKeys.test(name) || ((only == null || only.equals(name)) && isUnread(name)))) {
+                    && (isMarked
+                            || getsKeys.test(name)
+                            || ((only == null || only.equals(name)) && isUnread(name, read)))) {
                 presumed.add(name);
             }
         });
@@ -94,8 +100,29 @@ public record OrderedReaders(OrderedQueues queues, Topics topics, Groups groups,
                 .toList();
     }
 
-    private boolean isUnread(String topic) {
-        return !topics.isSystem(topic) && offsets.groupsOf(topic).isEmpty() && hasHadMessages(topic);
+    /** The topics that other applications subscribe to or have read. Those that keep their own offsets, such as broadcasting ones, leave no other trace. */
+    private Set<String> readWithoutOrder(Set<String> groupsWithOrder) {
+        Predicate<String> isOther = group -> !groupsWithOrder.contains(group) && !groups.isSystem(group);
+        Set<String> read = new HashSet<>();
+        statistics.eachGroup((topic, group, messages, bytes) -> {
+            if (group != null && isOther.test(group)) {
+                read.add(topic);
+            }
+        });
+        queues.clients().groups().forEach((name, group) -> {
+            if (isOther.test(name)) {
+                group.members()
+                        .forEach(member -> read.addAll(member.subscriptions().keySet()));
+            }
+        });
+        return read;
+    }
+
+    private boolean isUnread(String topic, Set<String> read) {
+        return !topics.isSystem(topic)
+                && !read.contains(topic)
+                && offsets.groupsOf(topic).isEmpty()
+                && hasHadMessages(topic);
     }
 
     boolean hasHadMessages(String name) {
