@@ -12,9 +12,11 @@ import io.pharos.admin.internal.restart.ServerAction;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.internal.Route;
 import io.pharos.client.message.Message;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
@@ -432,10 +434,106 @@ class KeyMovesTest {
         start("-q 1");
         TestCluster.send(brokers.get("broker-a"), "orders", "first");
 
-        cluster.fails("drain broker-a -y --deadline 0s");
+        assertThat(cluster.expect(1, "drain broker-a -y --deadline 0s").err())
+                .contains(
+                        "topic orders gets slots, because a group with order has yet to start and may read it: billing");
         TestCluster.send(brokers.get("broker-b"), "orders", "second");
 
         assertThat(popAtB("billing")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupThatHasYetToStartLeavesATopicOfBroadcastingConsumersAlone(boolean areOnline) throws Exception {
+        start("-q 1");
+        cluster.ok("group create caches");
+        for (BrokerClient broker : brokers.values()) {
+            TestCluster.send(broker, "orders", "first");
+            if (areOnline) {
+                cluster.join(broker, "caches", "listener", "BROADCASTING", Subscription.toTags("orders", "*", 1));
+            } else {
+                assertThat(pullAt(broker, "caches")).isOne();
+            }
+        }
+        startBroker("broker-c");
+
+        assertThat(cluster.expect(0, "broker add broker-c").err()).doesNotContain("orders");
+
+        assertThat(slots()).isEqualTo(Slots.NONE);
+        assertThat(route().orderTopicConf()).isNull();
+    }
+
+    @Test
+    void toolThatHasLookedAtATopicIsNotItsReader() throws Exception {
+        start("-q 1");
+        TestCluster.send(brokers.get("broker-a"), "orders", "first");
+        assertThat(pullAt(brokers.get("broker-a"), "TOOLS_CONSUMER")).isOne();
+
+        cluster.ok("topic update orders -q 2");
+
+        assertThat(slots().isFixed()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " -t orders"})
+    void fenceMovesTheKeysOfADeadGroupAndHoldsWhenItReturns(String scope) throws Exception {
+        start("-q 1");
+        cluster.ok("topic rebalance orders");
+        cluster.stopBroker("broker-a");
+        await().until(() -> route().queues().size() == 1);
+
+        assertThat(cluster.expect(0, "fence set broker-a -y" + scope).err()).contains("broker-a does not respond");
+
+        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
+        startBroker("broker-a");
+        assertThat(Route.of("orders", route()).writable())
+                .extracting(MessageQueue::brokerName)
+                .containsOnly("broker-b");
+        assertSlotsAfter("fence lift broker-a" + scope, "broker-a:1;broker-b:1");
+    }
+
+    @Test
+    void guideKeepsTheKeysOfApacheProducersAtAGroupThatIsDown() throws Exception {
+        start("-q 4");
+        cluster.ok("topic rebalance orders");
+        assertThat(cluster.ok("explain orders")).contains("order configuration broker-a:4;broker-b:4");
+        cluster.stopBroker("broker-a");
+        await().until(() -> route().orderTopicConf() == null);
+
+        String script = new ManualPage("cluster/nameserver.md")
+                .blocks("Keys during an outage", "sh")
+                .get(0);
+        script.lines()
+                .forEach(line -> cluster.ok(line.substring("pharos ".length()).replace("'", "")));
+
+        assertThat(route().orderTopicConf()).isEqualTo("broker-a:4;broker-b:4");
+    }
+
+    @Test
+    void newProducerSendsTheKeysOfRunningGroupsDuringAnOutage() throws Exception {
+        start("-q 3 --attribute message.type=FIFO");
+        startBroker("broker-c");
+        cluster.ok("broker add broker-c");
+        List<Slots.Place> places = slots().places();
+        cluster.stopBroker("broker-a");
+        await().until(() -> route().queues().size() == 2);
+
+        for (char key = '0'; key < '0' + places.size(); key++) {
+            Slots.Place place = places.get(key % places.size());
+            if (!place.broker().equals("broker-a")) {
+                try (PharosClient client = PharosClient.builder(cluster.addresses())
+                        .requestTimeout(LONG)
+                        .connect()) {
+                    Message message = Message.of("orders", "paid").withOrderingKey(String.valueOf(key));
+                    assertThat(client.producer()
+                                    .sendTimeout(LONG)
+                                    .start()
+                                    .send(message)
+                                    .queue())
+                            .isEqualTo(new MessageQueue("orders", place.broker(), place.queueId()));
+                }
+            }
+        }
     }
 
     @Test

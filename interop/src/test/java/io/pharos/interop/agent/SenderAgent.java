@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.SendCallback;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
@@ -24,7 +25,7 @@ import org.apache.rocketmq.common.message.Message;
  * {@code stream TOPIC PER_SECOND THREADS FIRST} sends until {@code halt}, which returns the next unused number.
  * {@code ask TOPIC BODY MILLIS} waits for a reply and returns its body or the failure. {@code slowest} returns the
  * milliseconds of the slowest {@code sync} send since the last such command. {@code nameServers LIST} replaces the name
- * servers.
+ * servers. {@code refresh TOPIC} fetches a topic's route, as the next poll would.
  */
 public final class SenderAgent {
     /** Messages with the same number modulo this go to one queue. */
@@ -62,6 +63,10 @@ public final class SenderAgent {
                 return List.of(ask(words.get(1), words.get(2), number(words, 3)));
             }
             case "nameServers" -> Agent.setNameServers(producer, words.get(1));
+            case "refresh" ->
+                MQClientManager.getInstance()
+                        .getOrCreateMQClientInstance(producer)
+                        .updateTopicRouteInfoFromNameServer(words.get(1));
             case "slowest" -> {
                 return List.of(Long.toString(producer.slowestMillis()));
             }

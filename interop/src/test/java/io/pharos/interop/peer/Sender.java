@@ -77,6 +77,11 @@ public final class Sender implements AutoCloseable {
         agent.order(SECONDS, List.of("nameServers", addresses));
     }
 
+    /** Fetches a topic's route now, instead of at the next poll. */
+    public void refreshRoute(String topic) {
+        agent.order(SECONDS, List.of("refresh", topic));
+    }
+
     /** The results of all sends so far. */
     public List<Sent> sent() {
         return ledgers.read(child.directory().resolve("sent.txt")).stream()
