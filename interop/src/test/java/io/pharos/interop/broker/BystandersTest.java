@@ -17,6 +17,7 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.LabRestart;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.PopPeers;
@@ -68,6 +69,10 @@ class BystandersTest {
     private final List<Sender> senders = new ArrayList<>();
     private Optional<Tmpfs> diskOfB = Optional.empty();
     private NameServer nameServer;
+
+    /** A rolling restart needs it. The producers use only the first one. */
+    private NameServer second;
+
     private AdminClient admin;
     private PharosClient client;
     private Producer own;
@@ -77,10 +82,12 @@ class BystandersTest {
     private Broker b;
 
     @BeforeAll
-    void changeTheCluster() throws IOException {
+    void changeTheCluster() throws IOException, InterruptedException {
         nameServer = lab.nameServer(NameServer.Kind.PHAROS);
+        second = lab.nameServer(NameServer.Kind.PHAROS);
         admin = new AdminClient(
-                new AdminConfig(List.of(nameServer.address()), Duration.ofSeconds(30), null, null), Clock.system());
+                new AdminConfig(List.of(nameServer.address(), second.address()), Duration.ofSeconds(30), null, null),
+                Clock.system());
         a = start(spec("a"));
         run("group create billing --ordered");
         createOrdered("added");
@@ -93,6 +100,14 @@ class BystandersTest {
         change("drained", "drain b -y", "undrain b -y");
         change("fenced", "fence set b -y", "fence lift b");
         change("closed", "config set brokerPermission=4 -b b -y", "config set brokerPermission=6 -b b -y");
+        createOrdered("restarted");
+        LabRestart.roll(admin, List.of(nameServer, second), List.of(a, b));
+        createOrdered("removed");
+        b.child().terminate();
+        run("broker remove b -y");
+        b.restart();
+        b.awaitRegistered(nameServer, second);
+        run("broker add b -y");
         change("grown", "topic update grown -q 8");
         change("shrunk", "topic update shrunk --write-queues 2");
         change("rebalanced", "topic rebalance rebalanced");
@@ -111,14 +126,14 @@ class BystandersTest {
     }
 
     private BrokerSpec spec(String name) {
-        return BrokerSpec.master(name, nameServer.address())
+        return BrokerSpec.master(name, String.join(";", admin.nameServers()))
                 .as(Broker.Kind.PHAROS)
                 .with("zoneName", "zone-" + name)
                 .with("permissionGraceSeconds", "0");
     }
 
     private Broker start(BrokerSpec spec) {
-        return lab.broker(spec).awaitRegistered(nameServer);
+        return lab.broker(spec).awaitRegistered(nameServer, second);
     }
 
     private void createOrdered(String arguments) {
@@ -134,7 +149,8 @@ class BystandersTest {
     }
 
     private void run(String line) {
-        InProcessCommand command = InProcessCommand.run((line + " -n " + nameServer.address()).split(" ", -1));
+        InProcessCommand command =
+                InProcessCommand.run((line + " -n " + String.join(";", admin.nameServers())).split(" ", -1));
         assertThat(command.exitCode()).as(command.output()).isZero();
     }
 

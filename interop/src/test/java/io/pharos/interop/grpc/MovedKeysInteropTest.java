@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
-import io.pharos.admin.internal.restart.RollingRestart;
-import io.pharos.admin.internal.restart.ServerAction;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.InProcessCommand;
@@ -18,6 +16,7 @@ import io.pharos.interop.peer.ApplicationHost;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.LabRestart;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.TcpBalancer;
@@ -26,7 +25,6 @@ import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -134,25 +132,9 @@ class MovedKeysInteropTest {
     }
 
     private void restartEverything(List<Broker> brokers) throws InterruptedException {
-        Map<String, Runnable> restarts = new HashMap<>();
-        brokers.forEach(broker -> restarts.put(broker.address(), () -> {
-            broker.child().terminate();
-            broker.restart();
-        }));
-        nameServers.forEach(server -> restarts.put(server.address(), () -> {
-            server.child().terminate();
-            server.restart();
-        }));
-        ServerAction action =
-                server -> CompletableFuture.runAsync(restarts.get(server.address()), task -> new Thread(task).start());
         AdminConfig config = new AdminConfig(List.of(addresses().split(";", -1)), Duration.ofSeconds(30), null, null);
         try (AdminClient admin = new AdminClient(config, Clock.system())) {
-            new RollingRestart(
-                            admin,
-                            new RollingRestart.Options(
-                                    action, Duration.ofMinutes(3), false, RollingRestart.Resume.NEVER),
-                            System.out::println)
-                    .run();
+            LabRestart.roll(admin, nameServers, brokers);
         }
     }
 
