@@ -49,7 +49,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Self-signed server certificates. -->
+      <!-- Self-signed server certificates, and encrypted keys that the JDK cannot read. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>

@@ -17,7 +17,7 @@
       <artifactId>pharos-remoting</artifactId>
     </dependency>
     <dependency>
-      <!-- Self-signed server certificates. -->
+      <!-- Self-signed server certificates, and encrypted keys that the JDK cannot read. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>runtime</scope>

@@ -19,16 +19,13 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** Reads certificates and private keys in PEM form. Stateless. */
 public final class PemFiles {
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN (ENCRYPTED |RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]*)-----END ");
+    private static final Pattern KEY = Pattern.compile("-----BEGIN (?<type>ENCRYPTED |RSA |EC |)PRIVATE KEY-----"
+            + "(?:\\s*Proc-Type: 4,ENCRYPTED\\s*DEK-Info: (?<cipher>[\\w-]+),(?<iv>\\p{XDigit}+)\\s)?"
+            + "(?<content>[A-Za-z0-9+/=\\s]*)-----END ");
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE|PKCS7)-----[^-]*(-----END \\1-----)?");
     private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "Ed25519");
@@ -58,24 +55,25 @@ public final class PemFiles {
         return found.toArray(new X509Certificate[0]);
     }
 
-    /** The private key of a file's content: PKCS#8, which may be encrypted, PKCS#1 or SEC 1. */
+    /** The private key of a file's content: PKCS#8, PKCS#1 or SEC 1. Each may be encrypted. */
     public static PrivateKey privateKey(byte[] pem, @Nullable String password)
             throws IOException, GeneralSecurityException {
-        String text = textOf(pem);
-        Matcher block = KEY.matcher(text);
+        Matcher block = KEY.matcher(textOf(pem));
         if (!block.find()) {
             throw new GeneralSecurityException(
-                    text.contains("Proc-Type: 4,ENCRYPTED")
-                            ? "the private key has OpenSSL's traditional encryption; convert it with 'openssl pkcs8 -topk8'"
-                            : "no PKCS#8 private key in the file (BEGIN PRIVATE KEY), and no RSA or EC private key");
+                    "no PKCS#8 private key in the file (BEGIN PRIVATE KEY), and no RSA or EC private key");
         }
-        byte[] der = Base64.getMimeDecoder().decode(block.group(2));
-        PKCS8EncodedKeySpec spec = switch (block.group(1)) {
-            case "ENCRYPTED " -> decrypt(der, password);
-            case "RSA " -> new PKCS8EncodedKeySpec(TraditionalKeys.ofRsa(der));
-            case "EC " -> new PKCS8EncodedKeySpec(TraditionalKeys.ofEc(der));
-            default -> new PKCS8EncodedKeySpec(der);
-        };
+        byte[] der = Base64.getMimeDecoder().decode(block.group("content"));
+        if (block.group("cipher") != null) {
+            der = EncryptedKeys.decryptTraditional(der, block.group("cipher"), block.group("iv"), password);
+        }
+        PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(
+                switch (block.group("type")) {
+                    case "ENCRYPTED " -> EncryptedKeys.decryptPkcs8(der, password);
+                    case "RSA " -> TraditionalKeys.ofRsa(der);
+                    case "EC " -> TraditionalKeys.ofEc(der);
+                    default -> der;
+                });
         InvalidKeySpecException last = null;
         for (String algorithm : KEY_ALGORITHMS) {
             try {
@@ -112,23 +110,5 @@ public final class PemFiles {
         return text.startsWith("\377\376") || text.startsWith("\376\377")
                 ? new String(pem, StandardCharsets.UTF_16)
                 : text;
-    }
-
-    private static PKCS8EncodedKeySpec decrypt(byte[] der, @Nullable String password)
-            throws IOException, GeneralSecurityException {
-        if (password == null) {
-            throw new GeneralSecurityException("the private key is encrypted and there is no password");
-        }
-        EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(der);
-        // For PBES2 the scheme's full name is what its parameters print as.
-        String scheme = "PBES2".equals(info.getAlgName()) || "1.2.840.113549.1.5.13".equals(info.getAlgName())
-                ? info.getAlgParameters().toString()
-                : info.getAlgName();
-        Cipher cipher = Cipher.getInstance(scheme);
-        cipher.init(
-                Cipher.DECRYPT_MODE,
-                SecretKeyFactory.getInstance(scheme).generateSecret(new PBEKeySpec(password.toCharArray())),
-                info.getAlgParameters());
-        return info.getKeySpec(cipher);
     }
 }
