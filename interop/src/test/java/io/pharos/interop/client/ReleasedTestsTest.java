@@ -37,10 +37,6 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class ReleasedTestsTest {
     /** The tests that expect a wrong result, each with that result. No other reason excuses a test. */
     private static final Map<PreviousBuild, Map<String, String>> CORRECTED = Map.of(
-            PreviousBuild.RELEASE_1_1_0,
-            Map.of(
-                    "io.pharos.spring.TransactionTableTest#errorThatIsCaughtDuringTheCommitDeliversNothing",
-                    "The commit reported success for a transaction that the database had rolled back."),
             PreviousBuild.RELEASE_1_2_0,
             Map.of(
                     "io.pharos.spring.ExhaustedChecksTest#ownCheckerDecidesAfterASlowStartup",
@@ -59,14 +55,14 @@ class ReleasedTestsTest {
     @ParameterizedTest
     @CsvSource({"client, client", "spring-boot-starter, spring"})
     void testsThatWereEditedSinceTheLastReleasePassAsReleased(String module, String subpackage) throws Exception {
-        run(PreviousBuild.RELEASE_1_2_0, module, subpackage);
+        run(PreviousBuild.RELEASE_1_3_0, module, subpackage);
     }
 
     @Tag(Tags.SOAK)
     @ParameterizedTest
     @CsvSource({"client, client", "spring-boot-starter, spring"})
     void testsThatWereEditedSinceTheReleaseBeforePassAsReleased(String module, String subpackage) throws Exception {
-        run(PreviousBuild.RELEASE_1_1_0, module, subpackage);
+        run(PreviousBuild.RELEASE_1_2_0, module, subpackage);
     }
 
     private void run(PreviousBuild release, String module, String subpackage) throws Exception {
