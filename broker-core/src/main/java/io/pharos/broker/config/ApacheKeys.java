@@ -156,7 +156,7 @@ final class ApacheKeys {
                     isolateLogEnable=false printChannelGroups=false printChannelGroupsMinNum=5 debugLockEnable=false"""),
             new Group(Kind.UNUSED, "Pharos always does this, or does not need the setting.", """
                     notifyConsumerIdsChangedEnable=true realTimeNotifyConsumerChange=true transferMsgByHeap=true
-                    useServerSideResetOffset=true validateSystemTopicWhenUpdateTopic=true
+                    useServerSideResetOffset=true
                     clearRetryTopicWhenDeleteTopic=true enableRegisterProducer=true
                     enableSplitMetadata=true splitMetadataSize=2000 enableMixedMessageType=false
                     storeReplyMessageEnable=true useStaticSubscription=false subscriptionExpiredTimeout=600000

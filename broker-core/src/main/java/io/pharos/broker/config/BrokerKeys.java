@@ -80,6 +80,11 @@ public final class BrokerKeys {
             "What the whole broker may be used for: 4 to read, 2 to write, 6 for both. It limits that of each topic.");
     public static final ConfigKey<Boolean> AUTO_CREATE_TOPIC_ENABLE =
             flag("autoCreateTopicEnable", true, Use.LIVE, "A message to an unknown topic creates it.");
+    public static final ConfigKey<Boolean> VALIDATE_SYSTEM_TOPIC = flag(
+            "validateSystemTopicWhenUpdateTopic",
+            true,
+            Use.LIVE,
+            "With false, requests may create, change and delete the rmq_sys_ topics that clients write.");
     public static final ConfigKey<Long> DEFAULT_TOPIC_QUEUE_NUMS = number(
             "defaultTopicQueueNums", 8, 1, QUEUES, Use.START, "Maximum queues of an automatically created topic.");
     public static final ConfigKey<String> DEFAULT_TOPIC_QUEUE_TYPE = choice(

@@ -193,6 +193,7 @@ class BrokerConfigTest {
                         transactionCheckInterval=30000
                         transactionCheckMax=15
                         transactionTimeOut=6000
+                        validateSystemTopicWhenUpdateTopic=true
                         writeBufferHighWaterMark=0
                         writeBufferLowWaterMark=0
                         """.lines().toList());

@@ -111,7 +111,7 @@ public final class TopicHandlers {
 
     private CompletionStage<Reply> delete(List<String> names, Exchange exchange) {
         for (String topic : names) {
-            if (topics.isSystem(topic)) {
+            if (topics.isProtected(topic)) {
                 throw new RequestFailed(
                         ResponseCode.INVALID_PARAMETER,
                         "The topic[" + Quoted.bounded(topic) + "] is conflict with system topic.");

@@ -1,5 +1,6 @@
 package io.pharos.broker.topic;
 
+import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
@@ -74,7 +75,7 @@ final class SystemTopics {
 
     /** Whether clients may not send to a topic, because the broker writes it for itself. */
     static boolean isForbidden(String topic) {
-        return FORBIDDEN.contains(topic) || topic.startsWith(PREFIX);
+        return FORBIDDEN.contains(topic) || SystemTopicNames.isInternal(topic);
     }
 
     static TopicConfig topic(String name, int queues, int permission) {

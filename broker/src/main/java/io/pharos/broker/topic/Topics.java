@@ -17,6 +17,7 @@ import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
@@ -70,6 +71,7 @@ public final class Topics {
 
     private final Set<String> awaitedDeletions = ConcurrentHashMap.newKeySet();
     private volatile boolean autoCreate;
+    private volatile boolean protectsClientTopics = true;
     private final TableLog log;
     private final TopicState state;
 
@@ -248,7 +250,17 @@ public final class Topics {
         return names;
     }
 
-    /** Whether a topic is a system topic, which cannot be changed or deleted. */
+    /** Sets whether the system topics that clients write are {@linkplain #isProtected protected} too. Not part of the public API. */
+    public void protectClientTopics(boolean on) {
+        protectsClientTopics = on;
+    }
+
+    /** Whether no request may create, change or delete a topic. Not part of the public API. */
+    public boolean isProtected(String topic) {
+        return isSystem(topic) && (protectsClientTopics || !SystemTopicNames.isOfClients(topic));
+    }
+
+    /** Whether a topic is a system topic. */
     public boolean isSystem(String topic) {
         return SystemTopics.isSystem(topic)
                 || topic.equals(settings.cluster())
@@ -475,7 +487,7 @@ public final class Topics {
 
     private void check(TopicConfig topic) {
         String fault = Names.topicProblem(topic.name());
-        if (fault == null && isSystem(topic.name())) {
+        if (fault == null && isProtected(topic.name())) {
             fault = "The topic[" + Quoted.bounded(topic.name()) + "] is conflict with system topic.";
         }
         if (fault == null && !(isValidQueueCount(topic.readQueues()) && isValidQueueCount(topic.writeQueues()))) {

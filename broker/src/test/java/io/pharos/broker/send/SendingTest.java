@@ -137,7 +137,7 @@ class SendingTest {
                 Arguments.of(message("T", "x\u0001" + "y".repeat(33_000), "a"), 13, "32767 fit"),
                 Arguments.of(message("bad topic", "", "a"), 29, "bad topic"),
                 Arguments.of(message("SCHEDULE_TOPIC_XXXX", "", "a"), 16, "is forbidden"),
-                Arguments.of(message("rmq_sys_anything", "", "a"), 16, "is forbidden"),
+                Arguments.of(message("rmq_sys_pharos_timer", "", "a"), 16, "is forbidden"),
                 Arguments.of(message("T", "TRAN_MSG\u0001true\u0002", "a"), 16, "transactional"),
                 Arguments.of(message("T", "TIMER_DELAY_SEC\u00015\u0002", "a"), 16, "timed"),
                 Arguments.of(message("T", "TIMER_DELAY_MS\u00015\u0002", "a"), 16, "timed"),

@@ -35,7 +35,8 @@ final class FileValues {
             serverChannelMaxIdleTimeSeconds serverLoadBalancerEnable serverSocketBacklog serverSocketRcvBufSize
             serverSocketSndBufSize shortPollingTimeMills shutdownWaitTimeSeconds slaveReadEnable slaveTimeout
             supportActingMaster syncFlushTimeout timerMaxDelaySec timerStopDequeue timerWheelEnable traceOn
-            traceTopicEnable waitSecondsForService writeBufferHighWaterMark writeBufferLowWaterMark""".split("\\s+"));
+            traceTopicEnable validateSystemTopicWhenUpdateTopic waitSecondsForService writeBufferHighWaterMark
+            writeBufferLowWaterMark""".split("\\s+"));
 
     /**
      * Apache RocketMQ's keys whose defaults could delete messages early, keep fewer copies, discard transactions or accept

@@ -5,6 +5,7 @@ import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.timer.internal.TimerTable;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
@@ -74,7 +75,8 @@ final class UnsentMessages {
                 : topic;
         return destination != null
                 && !removedTimers.contains(record.physicalOffset())
-                && !destination.regionMatches(true, 0, SYSTEM_PREFIX, 0, SYSTEM_PREFIX.length())
+                && (!destination.regionMatches(true, 0, SYSTEM_PREFIX, 0, SYSTEM_PREFIX.length())
+                        || SystemTopicNames.isOfClients(destination))
                 && !destination.equals(TransactionFormat.DISCARD_TOPIC);
     }
 }

@@ -2,6 +2,7 @@ package io.pharos.broker.storage.internal;
 
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.state.internal.StateTopic;
+import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -110,6 +111,6 @@ public final class MessageLookup {
 
     /** Whether a system topic holds the waiting messages or the state of all topics. */
     public static boolean holdsOtherTopics(String topic) {
-        return HOLDING_TOPICS.contains(topic) || topic.startsWith("rmq_sys_");
+        return HOLDING_TOPICS.contains(topic) || SystemTopicNames.isInternal(topic);
     }
 }

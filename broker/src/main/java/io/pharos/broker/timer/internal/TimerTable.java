@@ -11,6 +11,7 @@ import io.pharos.broker.state.internal.StateTopic;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
+import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.remoting.LogLimiter;
@@ -126,7 +127,7 @@ public final class TimerTable implements StateComponent, Closeable {
         }
         String properties = record.properties();
         String target = isTimerTopic ? realTopic(properties) : topic;
-        if (target.startsWith("rmq_sys_")) {
+        if (SystemTopicNames.isInternal(target)) {
             // Apache RocketMQ also keeps its pop checkpoints in timers.
             return false;
         }

@@ -13,6 +13,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.refusal.RefusalCause;
+import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -121,7 +122,9 @@ public final class Timers implements MasterService {
                     TimedMessages.ILLEGAL + "it is due in " + (due - now) + " ms, and timerMaxDelaySec is "
                             + limits.maxDelaySeconds() + "; choose an earlier time, or raise that key on the broker");
         }
-        if (parking.topics().isSystem(message.topic()) && !message.topic().equals(BENCHMARK_TOPIC)) {
+        if (parking.topics().isSystem(message.topic())
+                && !message.topic().equals(BENCHMARK_TOPIC)
+                && !SystemTopicNames.isOfClients(message.topic())) {
             throw TimedMessages.illegal(
                     "topic[" + message.topic() + "] is a system topic; send it to a topic of your own");
         }

@@ -51,6 +51,7 @@ public final class TopicsFeature implements Feature {
                 quota,
                 storage.state(),
                 this::deleted);
+        topics.protectClientTopics(config.get().get(BrokerKeys.VALIDATE_SYSTEM_TOPIC));
         quota.share(() -> routes.orElse(RouteSpace.UNKNOWN).usage());
     }
 
@@ -75,6 +76,7 @@ public final class TopicsFeature implements Feature {
         broker.state(topics.component());
         broker.runtimeInfo(topics::runtimeInfo);
         broker.onConfigure(next -> topics.autoCreate(config.live().autoCreateTopicEnable()));
+        broker.onConfigure(next -> topics.protectClientTopics(next.get(BrokerKeys.VALIDATE_SYSTEM_TOPIC)));
         broker.metrics(metrics -> metrics.gauge(
                 "rocketmq_topic_number", "Topics.", () -> topics.all().size()));
     }
