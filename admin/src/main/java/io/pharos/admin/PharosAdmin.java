@@ -3,6 +3,7 @@ package io.pharos.admin;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.Verdict;
+import io.pharos.admin.internal.declaration.AdminAccess;
 import io.pharos.admin.internal.rpc.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,11 @@ public final class PharosAdmin implements AutoCloseable {
     /** The operations on consumer groups and their offsets. */
     public Groups groups() {
         return groups;
+    }
+
+    /** The connection, for the starter's declarations. Not part of the public API. */
+    public AdminAccess access() {
+        return session;
     }
 
     /**

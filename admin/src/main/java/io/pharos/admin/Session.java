@@ -5,11 +5,13 @@ import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.declaration.AdminAccess;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the operations of a {@link PharosAdmin}, and turns each result that lacks a broker into an {@link AdminFailure}. */
-record Session(AdminClient client, Scope scope) {
+record Session(AdminClient client, Scope scope) implements AdminAccess {
     Roster members() {
         return Roster.read(client);
     }
@@ -49,9 +51,24 @@ record Session(AdminClient client, Scope scope) {
         });
     }
 
-    /** Runs a change that must succeed on every broker. */
-    void change(Supplier<List<Outcome>> operation) {
+    @Override
+    public <T> T query(Supplier<T> operation) {
+        return translate(operation);
+    }
+
+    @Override
+    public void change(Supplier<List<Outcome>> operation) {
         requireBrokers(runChange(operation));
+    }
+
+    @Override
+    public Optional<String> tryChange(Supplier<List<Outcome>> operation) {
+        try {
+            change(operation);
+            return Optional.empty();
+        } catch (AdminFailure failure) {
+            return Optional.of(String.valueOf(failure.getMessage()));
+        }
     }
 
     /** The result of a query to which every broker has responded. */

@@ -288,7 +288,7 @@ class AccessMatrixTest {
                                 "0",
                         "maxMsgNums maxMsgNum topK maxNum level count delayLevel d defaultTopicQueueNums readQueueNums writeQueueNums",
                                 "1",
-                        "clientID clientId region address name", "client-other",
+                        "clientID clientId region address name values", "client-other",
                         "producerGroup a", "producers",
                         "username", "vault",
                         "subject", "User:vault")

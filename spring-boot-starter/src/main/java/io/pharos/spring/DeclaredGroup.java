@@ -6,7 +6,8 @@ import java.util.Map;
 
 /**
  * A bean of this type creates a consumer group at startup. An existing group gets the declared attributes and order, and a
- * retry limit other than 16. Its other settings stay. The startup fails if that is not possible. Immutable.
+ * retry limit other than 16, where they differ from the previous declaration. Its other settings stay, and so do an operator's
+ * changes. The startup fails if that is not possible. Immutable.
  *
  * @param name without the namespace
  * @param maxRetries the group's {@code retryMaxTimes}, which also limits the retries of pop listeners

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A bean of this type creates a topic at startup. An existing topic gets the queues and attributes that it lacks. It gets
- * further broker groups only if it has never had a message. Immutable.
+ * A bean of this type creates a topic at startup. An existing topic gets the queues and attributes that it lacks, unless an
+ * operator has removed them since they were declared. It gets further broker groups only if it has never had a message. Immutable.
  *
  * @param name without the namespace
  * @param queues the number of queues on each broker

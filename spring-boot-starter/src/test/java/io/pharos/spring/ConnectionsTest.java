@@ -6,9 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.access.AccessAdmin;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.TopicRoutes;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
@@ -243,6 +250,60 @@ class ConnectionsTest extends StarterFixture {
         });
         team.withPropertyValues("pharos.access-key=reader")
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static class Reader {
+        @PharosListener(topics = "${topic}", group = "${group}")
+        void on(String text) {}
+    }
+
+    @Test
+    void teamAndConsumerKeepAnOperatorsChangesWithRightsOnlyOnTheirOwnNames() throws Exception {
+        startServers(
+                Map.of("bindAddress", "127.0.0.1", "metricsPort", "-1"),
+                Map.of(
+                        "authenticationEnabled", "true",
+                        "authorizationEnabled", "true",
+                        "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"" + SECRET + "\"}"));
+        try (AdminClient root = new AdminClient(
+                new AdminConfig(List.of("127.0.0.1:" + port), TIMEOUT, null, new Credential("root", SECRET)),
+                Clock.system())) {
+            AccessAdmin users = new AccessAdmin(root);
+            await().ignoreExceptions()
+                    .until(() -> !users.users(Scope.ALL).value().isEmpty());
+            Map.of("owner", AclAction.ALL, "reader", AclAction.SUB).forEach((user, action) -> {
+                users.create(Scope.ALL, user, SECRET, false);
+                users.put(
+                        Scope.ALL,
+                        user,
+                        List.of(AclEntry.allow("Topic:topic-*", action), AclEntry.allow("Group:group-*", action)));
+            });
+            DeclaredGroup lane = DeclaredGroup.named(group).asLaneOf(group + "-base", 5);
+            ApplicationContextRunner team = application
+                    .withBean(DeclaredTopic.class, () -> DeclaredTopic.named(topic))
+                    .withPropertyValues("pharos.name-server=127.0.0.1:" + port, "pharos.secret-key=" + SECRET);
+            ApplicationContextRunner owner = team.withPropertyValues("pharos.access-key=owner");
+            ApplicationContextRunner reader = team.withBean(DeclaredGroup.class, () -> lane)
+                    .withBean(Reader.class)
+                    .withPropertyValues("pharos.access-key=reader", "pharos.admin.auto-create=false");
+            owner.run(context -> assertThat(context).hasNotFailed());
+            reader.run(context -> assertThat(context).getFailure().hasMessageContaining("lane.of"));
+
+            GroupAdmin groups = new GroupAdmin(root);
+            groups.create(Scope.ALL, group + "-base", null, Map.of());
+            groups.create(Scope.ALL, group, null, lane.attributes());
+            BrokerClient broker = Roster.read(root).brokers().get(0);
+            reader.run(context ->
+                    await().until(() -> new TopicRoutes(root).listsIn("127.0.0.1:" + port, null, "%RETRY%" + group)));
+            new LaneAdmin(root).promote(Scope.ALL, group);
+            new TopicAdmin(root).update(Scope.ALL, topic, new TopicChange(2, 2, null, null, Map.of()));
+
+            reader.run(context -> assertThat(context).hasNotFailed());
+            owner.withBean(DeclaredGroup.class, () -> lane)
+                    .run(context -> assertThat(context).hasNotFailed());
+            assertThat(broker.groups().get(group).attributes()).isEmpty();
+            assertThat(broker.topics().get(topic).readQueues()).isEqualTo(2);
+        }
     }
 
     @Test

@@ -15,6 +15,8 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.declaration.RecordDeclaration;
+import io.pharos.protocol.internal.declaration.TopicRecord;
 import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.route.TopicConfig;
@@ -25,7 +27,6 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -72,6 +73,7 @@ public final class TopicHandlers {
     public void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, CreateTopic.SPEC, (request, exchange) -> put(List.of(request.topic()), exchange))
                 .on(admin, CreateTopics.SPEC, (request, exchange) -> put(request.topics(), exchange))
+                .on(admin, RecordDeclaration.SPEC, answering((request, on) -> record(request)))
                 .on(admin, DeleteTopicInBroker.SPEC, (request, exchange) -> delete(List.of(request.topic()), exchange))
                 .on(admin, DeleteTopics.SPEC, (request, exchange) -> delete(request.topics(), exchange))
                 .on(admin, GetAllTopicConfig.SPEC, answering((request, on) -> all(request)))
@@ -95,6 +97,11 @@ public final class TopicHandlers {
                     Differences.of(after, change.before()));
         }
         return registered.get().thenApply(done -> Reply.OK);
+    }
+
+    private Reply record(RecordDeclaration request) {
+        topics.recordDeclaration(request.topic(), request.added());
+        return Reply.OK;
     }
 
     private static void warnIfShrunk(@Nullable TopicConfig before, @Nullable TopicConfig after) {
@@ -141,7 +148,8 @@ public final class TopicHandlers {
             throw new RequestFailed(
                     ResponseCode.TOPIC_NOT_EXIST, "No topic in this broker. topic: " + Quoted.bounded(request.topic()));
         }
-        return Reply.ok(Json.write(json -> TopicConfigCodec.write(json, topic, Map.of())));
+        TopicRecord declared = TopicRecord.of(topics.table().others().getOrDefault(topic.name(), new TreeMap<>()));
+        return Reply.ok(Json.write(json -> TopicConfigCodec.write(json, topic, declared.toMembers())));
     }
 
     private Reply systemTopics() {

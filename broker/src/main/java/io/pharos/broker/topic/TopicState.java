@@ -46,7 +46,14 @@ final class TopicState implements StateComponent {
             return new TopicTable(number, topics, others);
         }
 
-        Version with(Map<String, TopicConfig> changed, List<String> deleted, long nowMillis) {
+        Version with(TopicTable delta, List<String> deleted, long nowMillis) {
+            Map<String, TopicConfig> changed = delta.topics();
+            Map<String, SortedMap<String, String>> members = new TreeMap<>();
+            delta.others().forEach((topic, named) -> {
+                SortedMap<String, String> all = new TreeMap<>(others.getOrDefault(topic, named));
+                all.putAll(named);
+                members.put(topic, all);
+            });
             long added = changed.keySet().stream()
                     .filter(name -> !topics.containsKey(name))
                     .mapToLong(TableQuota::weight)
@@ -58,7 +65,7 @@ final class TopicState implements StateComponent {
             return new Version(
                     number.next(nowMillis),
                     topics.plusAll(changed).minusAll(deleted),
-                    others.minusAll(deleted),
+                    others.plusAll(members).minusAll(deleted),
                     weight + added - removed);
         }
     }
@@ -77,8 +84,20 @@ final class TopicState implements StateComponent {
     }
 
     static byte[] record(Map<String, TopicConfig> changed, List<String> deleted) {
-        TopicTable topics = new TopicTable(DataVersion.NONE, new TreeMap<>(changed), new TreeMap<>());
-        return TableChange.encode(0, deleted, topics.encode());
+        return TableChange.encode(0, deleted, deltaOf(changed).encode());
+    }
+
+    /** The record that sets members which {@link TopicConfig} lacks. Builds before 1.4 skip the members. */
+    static byte[] record(TopicConfig topic, Map<String, String> members) {
+        TopicTable delta = new TopicTable(
+                DataVersion.NONE,
+                new TreeMap<>(Map.of(topic.name(), topic)),
+                new TreeMap<>(Map.of(topic.name(), new TreeMap<>(members))));
+        return TableChange.encode(0, List.of(), delta.encode());
+    }
+
+    private static TopicTable deltaOf(Map<String, TopicConfig> changed) {
+        return new TopicTable(DataVersion.NONE, new TreeMap<>(changed), new TreeMap<>());
     }
 
     @Nullable
@@ -128,9 +147,10 @@ final class TopicState implements StateComponent {
     }
 
     /** Changes the table in memory. */
-    void change(Map<String, TopicConfig> changed, List<String> deleted) {
+    private void change(TopicTable delta, List<String> deleted) {
+        Map<String, TopicConfig> changed = delta.topics();
         synchronized (this) {
-            current = current.with(changed, deleted, clock.wallMillis());
+            current = current.with(delta, deleted, clock.wallMillis());
             byName.putAll(changed);
             deleted.forEach(byName::remove);
         }
@@ -140,9 +160,13 @@ final class TopicState implements StateComponent {
 
     /** Changes the file, and then the table. */
     void writeThrough(Map<String, TopicConfig> changed, List<String> deleted) throws IOException {
+        writeThrough(deltaOf(changed), deleted);
+    }
+
+    private void writeThrough(TopicTable delta, List<String> deleted) throws IOException {
         synchronized (fileLock) {
-            write(current.with(changed, deleted, clock.wallMillis()));
-            change(changed, deleted);
+            write(current.with(delta, deleted, clock.wallMillis()));
+            change(delta, deleted);
         }
     }
 
@@ -150,7 +174,7 @@ final class TopicState implements StateComponent {
     void writeThrough(byte[] record) throws IOException {
         TableChange change = read(ByteBuffer.wrap(record));
         if (byName.keySet().containsAll(change.names())) {
-            writeThrough(TopicTable.decode(change.document()).topics(), change.names());
+            writeThrough(TopicTable.decode(change.document()), change.names());
         }
     }
 
@@ -189,7 +213,7 @@ final class TopicState implements StateComponent {
     @Override
     public void apply(ByteBuffer record, long offset) {
         TableChange change = read(record);
-        change(TopicTable.decode(change.document()).topics(), change.names());
+        change(TopicTable.decode(change.document()), change.names());
         change.names().forEach(topic -> deletions.accept(topic, offset));
     }
 

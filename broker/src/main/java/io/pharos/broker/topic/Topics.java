@@ -17,6 +17,7 @@ import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.declaration.TopicRecord;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.Permission;
@@ -427,6 +428,28 @@ public final class Topics {
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
         return changes;
+    }
+
+    /**
+     * Adds values to those that applications have declared for a topic. Not part of the public API.
+     *
+     * @throws RequestFailed with code 17 or 29 unless it is an existing user topic, or 1 if the change could not be stored
+     */
+    public void recordDeclaration(String name, TopicRecord added) {
+        synchronized (writeLock) {
+            TopicConfig topic = find(name);
+            if (topic == null) {
+                throw new RequestFailed(ResponseCode.TOPIC_NOT_EXIST, "topic[" + Quoted.bounded(name) + "] not exist");
+            }
+            check(topic);
+            TopicRecord before = TopicRecord.of(table().others().getOrDefault(name, new TreeMap<>()));
+            if (before.covers(added)) {
+                log.requireSettled();
+                return;
+            }
+            byte[] record = TopicState.record(topic, before.plus(added).toMembers());
+            store("topic[" + name + "]", Map.of(), () -> log.commit(record));
+        }
     }
 
     /**

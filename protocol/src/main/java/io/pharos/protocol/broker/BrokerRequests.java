@@ -26,6 +26,7 @@ import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.RepeatRemovals;
+import io.pharos.protocol.internal.declaration.RecordDeclaration;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.protocol.internal.group.DeleteTopics;
@@ -222,6 +223,7 @@ public final class BrokerRequests {
             MarkResentLetters.SPEC,
             GetResentLetters.SPEC,
             ForgetTopic.SPEC,
+            RecordDeclaration.SPEC,
             GetStalls.SPEC,
             GetLanes.SPEC,
             CheckGroupDeletion.SPEC,

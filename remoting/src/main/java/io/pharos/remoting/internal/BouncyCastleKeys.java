@@ -51,13 +51,16 @@ final class BouncyCastleKeys {
             throws GeneralSecurityException, IOException {
         Provider provider = new BouncyCastleProvider();
         String scheme = info.getEncryptionAlgorithm().getAlgorithm().getId();
-        PBEParameter parameters = PBEParameter.getInstance(info.getEncryptionAlgorithm().getParameters());
+        PBEParameter parameters =
+                PBEParameter.getInstance(info.getEncryptionAlgorithm().getParameters());
         Cipher cipher = Cipher.getInstance(scheme, provider);
         cipher.init(
                 Cipher.DECRYPT_MODE,
                 SecretKeyFactory.getInstance(scheme, provider).generateSecret(new PBEKeySpec(password)),
-                new PBEParameterSpec(parameters.getSalt(), parameters.getIterationCount().intValueExact()));
-        return PrivateKeyInfo.getInstance(cipher.doFinal(info.getEncryptedData())).getEncoded();
+                new PBEParameterSpec(
+                        parameters.getSalt(), parameters.getIterationCount().intValueExact()));
+        return PrivateKeyInfo.getInstance(cipher.doFinal(info.getEncryptedData()))
+                .getEncoded();
     }
 
     static byte[] decryptTraditional(byte[] content, String cipher, String hexIv, char[] password)

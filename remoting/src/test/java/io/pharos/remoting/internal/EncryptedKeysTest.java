@@ -35,7 +35,8 @@ class EncryptedKeysTest {
                 List<String> parts = List.of(new String(in.readAllBytes(), UTF_8).split("\n# ", -1));
                 parts.stream()
                         .skip(1)
-                        .forEach(key -> samples.add(new Sample(key.substring(0, key.indexOf('\n')), parts.get(0), key)));
+                        .forEach(
+                                key -> samples.add(new Sample(key.substring(0, key.indexOf('\n')), parts.get(0), key)));
             }
         }
         return samples;
@@ -61,7 +62,8 @@ class EncryptedKeysTest {
         try (URLClassLoader alone = new URLClassLoader(new URL[] {classes}, ClassLoader.getPlatformClassLoader())) {
             Method read = alone.loadClass(PemFiles.class.getName()).getMethod("privateKey", byte[].class, String.class);
 
-            assertThat(read.invoke(null, key("pkcs8 -topk8 -v2 aes256"), "secret")).isNotNull();
+            assertThat(read.invoke(null, key("pkcs8 -topk8 -v2 aes256"), "secret"))
+                    .isNotNull();
             for (String options : List.of("pkcs8 -topk8 -scrypt", "ec -aes256")) {
                 assertThatThrownBy(() -> read.invoke(null, key(options), "secret"))
                         .cause()

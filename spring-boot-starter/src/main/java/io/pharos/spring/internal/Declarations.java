@@ -1,9 +1,6 @@
 package io.pharos.spring.internal;
 
 import io.pharos.admin.AdminFailure;
-import io.pharos.admin.TopicDescription;
-import io.pharos.admin.Topics;
-import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Namespace;
 import io.pharos.protocol.internal.lane.LaneSettings;
@@ -14,13 +11,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -31,8 +25,6 @@ import org.springframework.util.Assert;
 /** Creates the declared topics and groups at startup, before the listeners start. A used topic gets its queues after that. Thread-safe. */
 public final class Declarations
         implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent>, DisposableBean {
-    private static final Logger LOG = LoggerFactory.getLogger(Declarations.class);
-
     private final ListableBeanFactory beans;
     private final PharosProperties properties;
     private final PharosConnections connections;
@@ -57,9 +49,7 @@ public final class Declarations
     @Override
     public void afterSingletonsInstantiated() {
         if (properties.admin().autoCreate()) {
-            beans.getBeansOfType(DeclaredTopic.class)
-                    .forEach((bean, topic) -> pendingOf(bean, topic.connection())
-                            .add(new Declaration(bean, () -> create(topic), () -> !isRouted(topic))));
+            beans.getBeansOfType(DeclaredTopic.class).forEach(this::add);
         }
         // A base group must exist before its lanes.
         beans.getBeansOfType(DeclaredGroup.class).entrySet().stream()
@@ -83,6 +73,16 @@ public final class Declarations
                 retry.start(declarations::apply, true);
             }
         });
+    }
+
+    private void add(String bean, DeclaredTopic declared) {
+        Pending ofConnection = pendingOf(bean, declared.connection());
+        Namespace namespace = new Namespace(properties.namespaceOf(declared.connection()));
+        TopicDeclaration topic = new TopicDeclaration(declared, namespace, connections, task -> {
+            var unused = listenersStarted.thenRun(
+                    () -> runOrRetry("declared queues of " + namespace.wrap(declared.name()), task));
+        });
+        ofConnection.add(new Declaration(bean, topic::apply, () -> !topic.isRouted()));
     }
 
     private void add(String bean, DeclaredGroup declared) {
@@ -176,86 +176,13 @@ public final class Declarations
         }
     }
 
-    private String wireName(String connection, String name) {
-        return new Namespace(properties.namespaceOf(connection)).wrap(name);
-    }
-
-    private void create(DeclaredTopic topic) {
-        Topics topics = connections.admin(topic.connection()).topics();
-        String name = wireName(topic.connection(), topic.name());
-        TopicDescription existing;
+    private void runOrRetry(String subject, Runnable task) {
         try {
-            existing = topics.describe(name);
-        } catch (AdminFailure failure) {
-            // While a broker group is down, only the route says whether the topic exists.
-            boolean isMissing = failure.reason() == AdminFailure.Reason.NOT_FOUND
-                    || (failure.reason() == AdminFailure.Reason.INCOMPLETE && !isRouted(topic));
-            if (!isMissing) {
-                throw failure;
-            }
-            existing = null;
-        }
-        if (existing != null && hasHadMessages(existing)) {
-            complete(topics, existing, topic);
-            return;
-        }
-        // This also completes a creation that was interrupted.
-        try {
-            topics.create(name, topic.queues(), topic.attributes());
-        } catch (AdminFailure refused) {
-            if (refused.reason() == AdminFailure.Reason.INVALID_ARGUMENT || !isRouted(topic)) {
-                throw refused;
-            }
-            complete(topics, topics.describe(name), topic);
-        }
-    }
-
-    /** Such a topic stays on its broker groups, which an operator may have chosen. */
-    private static boolean hasHadMessages(TopicDescription topic) {
-        return topic.queues().stream().anyMatch(queue -> queue.maxOffset() > 0);
-    }
-
-    /** Operators may have changed the topic since it was created, so nothing is lowered or overwritten. */
-    private void complete(Topics topics, TopicDescription existing, DeclaredTopic topic) {
-        boolean lacksQueues = existing.queues().stream().allMatch(queue -> queue.queueId() < topic.queues() - 1);
-        if (lacksQueues && hasHadMessages(existing)) {
-            var unused = listenersStarted.thenRun(() -> addQueues(topics, existing.name(), topic.queues()));
-        } else if (lacksQueues) {
-            topics.addQueues(existing.name(), topic.queues());
-        }
-        Map<String, String> missing = new TreeMap<>(topic.attributes());
-        missing.keySet().removeAll(existing.attributes().keySet());
-        if (!missing.isEmpty()) {
-            topics.setAttributes(existing.name(), missing);
-        }
-        topic.attributes().forEach((key, declared) -> {
-            String actual = existing.attributes().getOrDefault(key, declared);
-            if (!actual.equals(declared)) {
-                LOG.warn(
-                        "topic differs from its declaration topic=[{}] attribute=[{}] actual=[{}] declared=[{}]",
-                        existing.name(),
-                        key,
-                        actual,
-                        declared);
-            }
-        });
-    }
-
-    private void addQueues(Topics topics, String name, int queues) {
-        try {
-            topics.addQueues(name, queues);
+            task.run();
         } catch (RuntimeException failure) {
-            StartRetry retry = new StartRetry("declared queues of " + name, failure);
+            StartRetry retry = new StartRetry(subject, failure);
             retries.add(retry);
-            retry.start(() -> topics.addQueues(name, queues), true);
-        }
-    }
-
-    private boolean isRouted(DeclaredTopic topic) {
-        try {
-            return !connections.client(topic.connection()).queues(topic.name()).isEmpty();
-        } catch (PharosException missing) {
-            return false;
+            retry.start(task, true);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.pharos.admin.internal.catchup;
 
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
+import io.pharos.admin.internal.group.GroupRecord;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
@@ -44,8 +45,13 @@ record Comparison(
                         .filter(user -> !credentials.contains(user.name()))
                         .toList(),
                 Difference.find(CatalogKind.QUOTA, target, sources, Metadata::quotas, Quota::equals),
-                Difference.find(CatalogKind.GROUP, target, sources, Metadata::groups, GroupConfig::equals),
+                Difference.find(CatalogKind.GROUP, target, sources, Metadata::groups, Comparison::isSameGroup),
                 Difference.find(CatalogKind.TOPIC, target, sources, Metadata::topics, TopicType::satisfies));
+    }
+
+    /** Apache RocketMQ keeps no record of declarations. */
+    private static boolean isSameGroup(GroupConfig one, GroupConfig other) {
+        return GroupRecord.removeFrom(one).equals(GroupRecord.removeFrom(other));
     }
 
     /** The overlap of a rotation ends a moment later on one broker than on another, so only its presence is compared. */

@@ -9,6 +9,7 @@ import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.TopicExtension;
+import io.pharos.admin.internal.topic.TopicRecords;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.AddUser;
@@ -124,6 +125,9 @@ final class MetadataCopy {
         Map<String, TopicConfig> closed = new TreeMap<>(topics);
         closed.replaceAll((name, topic) -> topic.withPermission(TopicExtension.CLOSED));
         topics.keySet().retainAll(new HashSet<>(createAll(closed, target::putTopics, target::putTopic)));
+        topics.keySet().stream()
+                .filter(topic -> ResourceNames.isUserTopic(topic, target.ref()))
+                .forEach(topic -> TopicRecords.copy(others, target, topic));
         Set<GroupTopic> subscriptions = others.stream()
                 .flatMap(other ->
                         GroupState.read(other, group -> !ResourceNames.isSystemGroup(group)).subscriptions().stream())

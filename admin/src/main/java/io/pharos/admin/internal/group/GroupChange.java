@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +25,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ordered whether gRPC consumers receive each queue in order
  * @param removed the names of attributes
+ * @param declaration stored with the settings, if the change comes from an application's declaration
  */
 public record GroupChange(
-        @Nullable Integer maxRetries, @Nullable Boolean ordered, Map<String, String> attributes, Set<String> removed) {
+        @Nullable Integer maxRetries,
+        @Nullable Boolean ordered,
+        Map<String, String> attributes,
+        Set<String> removed,
+        @Nullable GroupRecord declaration) {
+    public GroupChange(
+            @Nullable Integer maxRetries,
+            @Nullable Boolean ordered,
+            Map<String, String> attributes,
+            Set<String> removed) {
+        this(maxRetries, ordered, attributes, removed, null);
+    }
+
     public GroupChange(@Nullable Integer maxRetries, @Nullable Boolean ordered, Map<String, String> attributes) {
         this(maxRetries, ordered, attributes, Set.of());
     }
@@ -33,6 +48,16 @@ public record GroupChange(
     /** Whether it names no setting. */
     public boolean isEmpty() {
         return maxRetries == null && ordered == null && attributes.isEmpty() && removed.isEmpty();
+    }
+
+    /** The options of {@code pharos group update} that set the same values. */
+    public String options() {
+        return Stream.of(
+                        Stream.ofNullable(maxRetries).map(count -> "--max-retries " + count),
+                        Stream.ofNullable(ordered).map(on -> on ? "--ordered" : "--no-ordered"),
+                        new TreeMap<>(attributes).entrySet().stream().map(each -> "--attribute " + each))
+                .flatMap(options -> options)
+                .collect(Collectors.joining(" "));
     }
 
     void check() {
@@ -47,11 +72,12 @@ public record GroupChange(
     void store(BrokerClient broker, GroupConfig before) {
         Map<String, String> changes = new HashMap<>(attributes);
         removed.stream().filter(before.attributes()::containsKey).forEach(name -> changes.put("-" + name, ""));
+        GroupConfig request = preview(before).withAttributes(changes);
         LaneAdmin.whileHandingBack(
                 broker,
                 LaneSettings.leavesBase(before, preview(before)),
                 () -> broker.putGroup(
-                        preview(before).withAttributes(changes),
+                        declaration == null ? request : declaration.addTo(request),
                         Objects.requireNonNullElse(maxRetries, before.retryMaxTimes())));
     }
 
@@ -102,6 +128,7 @@ public record GroupChange(
                 .setting(Stream.of(
                                 Stream.ofNullable(maxRetries).map(given -> "retryMaxTimes"),
                                 Stream.ofNullable(ordered).map(given -> "consumeMessageOrderly"),
+                                Stream.ofNullable(declaration).map(given -> GroupRecord.MEMBER),
                                 Stream.concat(attributes.keySet().stream(), removed.stream())
                                         .map(ChangeTag::fieldOfAttribute))
                         .flatMap(names -> names)

@@ -90,6 +90,7 @@ public final class TopicExtension {
             addModes(target, modes);
         }
         put.accept(topic.permission());
+        TopicRecords.copy(sources, target, topic.name());
     }
 
     /** A group that the caller cannot see would get no offsets, request mode or read ban. */

@@ -3,6 +3,7 @@ package io.pharos.app.internal.apply;
 import static io.pharos.app.internal.apply.ClusterFileReader.optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.admin.internal.group.GroupRecord;
 import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.protocol.broker.GroupConfig;
@@ -152,7 +153,7 @@ record GroupSettings(
 
     /** The members that a newer broker has, and for which a file has no key. */
     static List<String> unknownMembers(GroupConfig group) {
-        return group.others().keySet().stream()
+        return GroupRecord.removeFrom(group).others().keySet().stream()
                 .filter(member -> TABLE.stream().noneMatch(key -> key.member.equals(member)))
                 .toList();
     }

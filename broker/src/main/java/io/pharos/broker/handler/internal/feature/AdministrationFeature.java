@@ -53,6 +53,7 @@ import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.broker.ViewBrokerStatsData;
 import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.internal.declaration.RecordDeclaration;
 import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.remoting.RequestTable;
@@ -144,6 +145,9 @@ public record AdministrationFeature(
                         .on(request -> request.topics().stream()
                                 .map(topic -> Resource.topic(topic.name()))
                                 .toList())
+                        .openToClientsWhile(automatic),
+                operator(RecordDeclaration.SPEC, Action.CREATE)
+                        .onTopic(RecordDeclaration::topic)
                         .openToClientsWhile(automatic),
                 operator(DeleteTopicInBroker.SPEC, Action.DELETE).onTopic(DeleteTopicInBroker::topic),
                 operator(DeleteTopics.SPEC, Action.DELETE)

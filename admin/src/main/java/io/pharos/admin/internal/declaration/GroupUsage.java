@@ -1,0 +1,59 @@
+package io.pharos.admin.internal.declaration;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.cluster.TopicRoutes;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.route.Names;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Finds out whether groups have had consumers. It asks once for each group. Not thread-safe. */
+final class GroupUsage {
+    private final AdminClient client;
+    private final Scope scope;
+    private final Map<String, Usage> known = new HashMap<>();
+
+    GroupUsage(AdminClient client, Scope scope) {
+        this.client = client;
+        this.scope = scope;
+    }
+
+    Usage of(String group) {
+        return known.computeIfAbsent(group, this::read);
+    }
+
+    private Usage read(String group) {
+        Survey<Usage> found =
+                Survey.of(client, scope, broker -> on(broker, group)).ignoringNameServers();
+        if (found.value().containsValue(Usage.USED) || hasRetryTopic(group)) {
+            return Usage.USED;
+        }
+        if (!found.failures().stream().allMatch(Outcome::isDenial)) {
+            return Usage.UNCERTAIN;
+        }
+        return found.failures().isEmpty() && !found.value().containsValue(Usage.UNUSED) ? Usage.MISSING : Usage.UNUSED;
+    }
+
+    private static Usage on(BrokerClient broker, String group) {
+        if (!broker.groupsFor(group).containsKey(group)) {
+            return Usage.MISSING;
+        }
+        boolean hasOffsets = broker.lag(group, null)
+                .map(queues -> queues.stream().anyMatch(queue -> queue.offset() >= 0))
+                .orElseGet(() -> broker.offsets().entries().keySet().stream()
+                        .anyMatch(reader -> reader.group().equals(group)));
+        return hasOffsets ? Usage.USED : Usage.UNUSED;
+    }
+
+    /** A consumer's first heartbeat creates it. Its route needs no right, so it also serves a user who may only consume. */
+    private boolean hasRetryTopic(String group) {
+        TopicRoutes routes = new TopicRoutes(client);
+        return client.gather(
+                        client.nameServers(), address -> routes.listsIn(address, scope.cluster(), Names.RETRY + group))
+                .value()
+                .containsValue(true);
+    }
+}

@@ -1,0 +1,129 @@
+package io.pharos.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.PharosAdmin;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.testkit.BusyMachine;
+import io.pharos.testkit.TestPorts;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** An operator, and an application that starts with declarations. They use the shared servers until a test starts its own. */
+abstract class RestartFixture extends StarterFixture {
+    @TempDir
+    Path directory;
+
+    private final Map<String, Broker> brokers = new HashMap<>();
+    private final Map<String, Integer> ports = new HashMap<>();
+    private NameServer routes;
+    private String address = PHAROS.nameServer();
+
+    AdminClient operator;
+    PharosAdmin admin;
+
+    RestartFixture() {
+        connect();
+    }
+
+    private void connect() {
+        operator = new AdminClient(new AdminConfig(List.of(address), TIMEOUT, null, null), Clock.system());
+        admin = PharosAdmin.builder(address).requestTimeout(TIMEOUT).connect();
+    }
+
+    @AfterEach
+    void stopAll() {
+        admin.close();
+        operator.close();
+        brokers.values().forEach(Broker::close);
+        if (routes != null) {
+            routes.close();
+        }
+    }
+
+    void startOwnCluster(String... names) throws Exception {
+        stopAll();
+        int port = TestPorts.reserve();
+        routes = NameServer.start(
+                NameServerConfig.reader()
+                        .flags(Map.of(
+                                "bindAddress",
+                                "127.0.0.1",
+                                "listenPort",
+                                Integer.toString(port),
+                                "metricsPort",
+                                "-1",
+                                "dataDir",
+                                directory.resolve("routes").toString()))
+                        .build(),
+                Clock.system());
+        address = "127.0.0.1:" + port;
+        connect();
+        for (String name : names) {
+            startBroker(name);
+        }
+    }
+
+    void startBroker(String name) throws Exception {
+        Map<String, String> flags = new HashMap<>(Map.of(
+                "brokerName", name,
+                "bindAddress", "127.0.0.1",
+                "listenPort",
+                        ports.computeIfAbsent(name, first -> TestPorts.reserve())
+                                .toString(),
+                "metricsPort", "-1",
+                "namesrvAddr", address,
+                "storePathRootDir", directory.resolve(name).toString(),
+                "mappedFileSizeCommitLog", "16777216",
+                "mappedFileSizeConsumeQueue", "60000",
+                "maxHashSlotNum", "1000",
+                "maxIndexNum", "100000"));
+        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
+        brokers.put(name, Broker.start(BrokerConfig.reader().flags(flags).build(), Clock.system()));
+        await().ignoreExceptions().until(() -> !broker(name).topics().isEmpty());
+    }
+
+    void stopBroker(String name) {
+        brokers.remove(name).close();
+        await().until(() -> admin.brokers().stream()
+                .anyMatch(health ->
+                        health.name().equals(name) && health.sendProblem().isPresent()));
+    }
+
+    BrokerClient broker(String name) {
+        return Survey.one(operator, name);
+    }
+
+    static void succeeds(List<Outcome> outcomes) {
+        assertThat(outcomes).isNotEmpty().allMatch(Outcome::ok);
+    }
+
+    ApplicationContextRunner declaring(Object... declarations) {
+        ApplicationContextRunner runner = application.withPropertyValues("pharos.name-server=" + address);
+        for (Object declaration : declarations) {
+            runner = declaration instanceof DeclaredGroup group
+                    ? runner.withBean(group.name(), DeclaredGroup.class, () -> group)
+                    : runner.withBean(DeclaredTopic.class, () -> (DeclaredTopic) declaration);
+        }
+        return runner;
+    }
+
+    void start(Object... declarations) {
+        declaring(declarations).run(context -> assertThat(context).hasNotFailed());
+    }
+}
