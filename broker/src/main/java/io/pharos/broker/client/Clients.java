@@ -71,7 +71,8 @@ public final class Clients {
         ClientFailureDetector failureDetector = new ClientFailureDetector(settings, clock);
         duplicateIds = new DuplicateClientIds(clock);
         restored = new RestoredMembers(clock);
-        notifier = new RebalanceNotifier(clock, scheduler, caughtUp, settings.window(), this::notifyMembers);
+        notifier =
+                new RebalanceNotifier(clock, scheduler, caughtUp, settings.window(), this::sizeOf, this::notifyMembers);
         memberships = new Memberships(clock, events, locks, notifier, notified, restored, positions, refusals);
         lifecycle = new SessionLifecycle(
                 settings,
@@ -175,7 +176,7 @@ public final class Clients {
         }
         Set<String> all = new TreeSet<>(restoredIds);
         if (group != null) {
-            all.addAll(topic == null || !group.isMixed() ? group.clientIds() : group.subscriberIds(topic));
+            all.addAll(topic == null || !group.isMixed() ? group.sharerIds() : group.subscriberIds(topic));
         }
         return ByteBuffer.wrap(new GetConsumerListByGroup.Answer(List.copyOf(all)).encode());
     }
@@ -219,6 +220,11 @@ public final class Clients {
     /** Completes when a connection may have a group's member list; see {@link RebalanceNotifier}. */
     CompletionStage<?> turnOf(String group, long connectionId) {
         return notifier.turnOf(group, connectionId);
+    }
+
+    private int sizeOf(String name) {
+        ConsumerGroup group = memberships.group(name);
+        return group == null ? 0 : group.members().size();
     }
 
     private void notifyMembers(String name) {

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of a group's members. Immutable: each change creates a new instance. */
@@ -72,9 +73,22 @@ public final class ConsumerGroup {
         return ids;
     }
 
-    /** The client ids of the members that subscribe to a topic, or have not reported their subscriptions yet. */
+    /** The members that divide the queues among themselves. A gRPC consumer pulls none, so it counts only among its like. */
+    private Collection<Member> sharers() {
+        List<Member> pulling = members.values().stream()
+                .filter(member -> !"CONSUME_POP".equals(member.membership().consumeType()))
+                .toList();
+        return pulling.isEmpty() ? members.values() : pulling;
+    }
+
+    /** The distinct client ids of those members. */
+    Set<String> sharerIds() {
+        return sharers().stream().map(Member::clientId).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The client ids of those that subscribe to a topic, or have not reported their subscriptions yet. */
     List<String> subscriberIds(String topic) {
-        return members.values().stream()
+        return sharers().stream()
                 .filter(member -> !member.complete() || member.subscriptions().containsKey(topic))
                 .map(Member::clientId)
                 .toList();
@@ -84,7 +98,7 @@ public final class ConsumerGroup {
     ByteBuffer idList() {
         ByteBuffer known = idList;
         if (known == null) {
-            known = ByteBuffer.wrap(new GetConsumerListByGroup.Answer(List.copyOf(clientIds())).encode())
+            known = ByteBuffer.wrap(new GetConsumerListByGroup.Answer(List.copyOf(sharerIds())).encode())
                     .asReadOnlyBuffer();
             idList = known;
         }

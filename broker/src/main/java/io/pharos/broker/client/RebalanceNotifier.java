@@ -14,18 +14,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the members of a group get a rebalance notification. Thread-safe.
+ *
+ * <p>A small group is notified of every change at once, as by Apache RocketMQ. In a large one, that would make the number of
+ * notifications grow with the square of its size, so the next two rules apply there.
  *
  * <p>A leave is notified at once, because other members must take over, unless the group was just notified. Leaves may
  * borrow one notification from the next window.
  *
  * <p>A join is notified after a short quiet period, so that many joins cause one notification. No join waits longer
- * than the window, and such notifications are at least a window apart. A newcomer gets the member list only after that
- * notification, so that the former owners of its queues have stored their offsets when it asks for them.
+ * than the window, and such notifications are at least a window apart.
+ *
+ * <p>In any group, a newcomer gets the member list only after the notification of its join, so that the former owners of its
+ * queues have stored their offsets when it asks for them.
  */
 final class RebalanceNotifier {
+    /** The most members of a small group. */
+    static final int SMALL_GROUP = 16;
+
     /** The quiet period that ends a burst of changes is the window divided by this number. */
     private static final int QUIET_DIVISOR = 10;
 
@@ -39,6 +49,7 @@ final class RebalanceNotifier {
     private final Executor caughtUp;
     private final long windowNanos;
     private final long quietNanos;
+    private final ToIntFunction<String> sizeOf;
     private final Consumer<String> notifyGroup;
     private final Map<String, GroupState> groups = new HashMap<>();
 
@@ -52,10 +63,17 @@ final class RebalanceNotifier {
      *
      * @param caughtUp runs a task once all requests that have already arrived are handled, so that time in which
      *     heartbeats are queued does not count as quiet
+     * @param sizeOf returns the number of members of a group, without taking a lock
      * @param notifyGroup receives the group to notify now, on the caller's thread or that of {@code caughtUp}
      */
     RebalanceNotifier(
-            Clock clock, Scheduler scheduler, Executor caughtUp, Duration window, Consumer<String> notifyGroup) {
+            Clock clock,
+            Scheduler scheduler,
+            Executor caughtUp,
+            Duration window,
+            ToIntFunction<String> sizeOf,
+            Consumer<String> notifyGroup) {
+        this.sizeOf = sizeOf;
         this.clock = clock;
         this.scheduler = scheduler;
         this.caughtUp = caughtUp;
@@ -98,27 +116,31 @@ final class RebalanceNotifier {
      * @param isLeave whether a member has left
      */
     void changed(String group, boolean isLeave) {
+        changed(group, isLeave, null);
+    }
+
+    /** Reports that a member has joined a group whose queues other members have. */
+    void joined(String group, long connectionId) {
+        changed(group, false, new Newcomer(group, connectionId));
+    }
+
+    private void changed(String group, boolean isLeave, @Nullable Newcomer newcomer) {
         synchronized (groups) {
             long now = clock.monotonicNanos();
             GroupState state = groups.computeIfAbsent(group, name -> new GroupState(now - windowNanos, now));
-            if (!isLeave || now - state.spentUntilNanos < 0) {
+            if (newcomer != null && newcomers.putIfAbsent(newcomer, new CompletableFuture<>()) == null) {
+                state.unannounced.add(newcomer);
+            }
+            if (sizeOf.applyAsInt(group) <= SMALL_GROUP) {
+                // These notifications must not add up to a delay for the time when the group is large.
+                state.spentUntilNanos = now;
+            } else if (!isLeave || now - state.spentUntilNanos < 0) {
                 defer(group, state, isLeave, now);
                 return;
             }
             markNotified(state, now);
         }
         notifyGroup.accept(group);
-    }
-
-    /** Reports that a member has joined a group whose queues other members have. */
-    void joined(String group, long connectionId) {
-        Newcomer newcomer = new Newcomer(group, connectionId);
-        synchronized (groups) {
-            changed(group, false);
-            if (newcomers.putIfAbsent(newcomer, new CompletableFuture<>()) == null) {
-                requireNonNull(groups.get(group)).unannounced.add(newcomer);
-            }
-        }
     }
 
     /** Completes when a connection may have the group's member list. */

@@ -165,8 +165,17 @@ class ClientsTest {
         assertThat(world.ids("g")).containsExactly("a", "witness");
     }
 
+    /** Further members make it a large group, whose changes are notified together. */
+    private void fill(String group) {
+        for (int i = 0; i < RebalanceNotifier.SMALL_GROUP; i++) {
+            world.beat(world.connect(), group + "-" + i, group);
+        }
+        world.advance(WINDOW.multipliedBy(2));
+    }
+
     @Test
     void burstOfJoinsCausesOneNotificationSoonAfterTheLast() {
+        fill("g");
         List<FakeConnection> connections = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             world.advance(Duration.ofMillis(15));
@@ -186,6 +195,7 @@ class ClientsTest {
         for (int gapMillis : List.of(5, 50, 130)) {
             FakeConnection witness = world.connect();
             String group = "g" + gapMillis;
+            fill(group);
             world.beat(witness, "witness", group);
             long start = world.clock.monotonicNanos() / 1_000_000;
             for (int i = 0; i < 200; i++) {
@@ -208,6 +218,7 @@ class ClientsTest {
 
     @Test
     void burstOfLeavesIsNotifiedAtOnceAndAfterTheLast() {
+        fill("g");
         FakeConnection witness = world.connect();
         world.beat(witness, "witness", "g");
         List<FakeConnection> ending = new ArrayList<>();

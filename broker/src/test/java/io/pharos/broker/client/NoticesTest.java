@@ -20,7 +20,12 @@ class NoticesTest {
     private final Queue<Runnable> afterHeartbeats = new ArrayDeque<>();
     private final List<Long> notified = new ArrayList<>();
     private final RebalanceNotifier notifier = new RebalanceNotifier(
-            clock, scheduler, afterHeartbeats::add, WINDOW, group -> notified.add(clock.monotonicNanos() / 1_000_000));
+            clock,
+            scheduler,
+            afterHeartbeats::add,
+            WINDOW,
+            group -> RebalanceNotifier.SMALL_GROUP + 1,
+            group -> notified.add(clock.monotonicNanos() / 1_000_000));
 
     private void handleHeartbeats() {
         for (Runnable task = afterHeartbeats.poll(); task != null; task = afterHeartbeats.poll()) {
