@@ -18,6 +18,9 @@ import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.MoveMaster;
 import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MessageSteps.Trace;
+import io.pharos.app.generated.step.OverlapSteps.PopBesidePull;
+import io.pharos.app.generated.step.OverlapSteps.PullBesidePop;
+import io.pharos.app.generated.step.PopSteps.Acknowledge;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.PullSteps.CommitLate;
@@ -53,6 +56,8 @@ final class PositionPrograms {
     private static final Step GIVE_UP = new Fail(GROUP, 0, true);
 
     static final Map<String, Program> ALL = Map.ofEntries(
+            entry("a group of push consumers changes to pop and back", changeOfWay(PUSH)),
+            entry("a group of polling consumers changes to pop and back", changeOfWay(POLLING)),
             entry(
                     "a polling consumer reads a recreated topic whole",
                     program(SINGLE, POLLING, SEND, PULL, DELETE, CREATE, SEND, PULL)),
@@ -147,5 +152,22 @@ final class PositionPrograms {
                 topology,
                 Program.SMALL_FILES,
                 Stream.concat(Stream.of(CREATE), Stream.of(steps)).toList());
+    }
+
+    /** The rollback finds an acknowledged message between two that are not. */
+    private static Program changeOfWay(Step group) {
+        return program(
+                SINGLE,
+                group,
+                SEND,
+                SEND,
+                new Pull(GROUP, 1, QUEUE, 1, true),
+                new PopBesidePull(GROUP, QUEUE),
+                new CommitLate(GROUP, 1, QUEUE),
+                new Pop(GROUP, QUEUE, false, 2, false),
+                new Acknowledge(GROUP, 0),
+                new PullBesidePop(GROUP, QUEUE),
+                new Pull(GROUP, 1, QUEUE, 1, true),
+                PULL);
     }
 }

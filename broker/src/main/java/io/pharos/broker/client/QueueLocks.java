@@ -310,6 +310,12 @@ public final class QueueLocks {
         return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(holder -> !isExpired(holder, now));
     }
 
+    /** Whether a client holds the lock of a queue. Not part of the public API. */
+    public synchronized boolean isHeldBy(String group, QueueName queue, String clientId) {
+        Holder holder = groups.getOrDefault(group, Map.of()).get(queue);
+        return holder != null && holder.clientId.equals(clientId) && !isExpired(holder, clock.monotonicNanos());
+    }
+
     /** The number of locks in all groups. */
     public synchronized long size() {
         return hosts.total();

@@ -10,6 +10,7 @@ import io.pharos.broker.position.internal.Decisions.Claim;
 import io.pharos.broker.position.internal.EndLookups;
 import io.pharos.broker.position.internal.Generations;
 import io.pharos.broker.position.internal.Generations.Evidence;
+import io.pharos.broker.position.internal.Handover;
 import io.pharos.broker.position.internal.Position;
 import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.position.internal.QueueEnds;
@@ -183,6 +184,11 @@ final class GroupPositions implements Positions {
     }
 
     @Override
+    public Handover handover() {
+        return offsets.pops().handover();
+    }
+
+    @Override
     public Starts starts() {
         return starts;
     }
@@ -198,11 +204,17 @@ final class GroupPositions implements Positions {
             // A consumer that is assigned its queues subscribes to nothing.
             starts.subscribed(caller.group(), caller.topic(), false);
         }
+        CommitResult refusal =
+                bounds.exists(caller.topic(), caller.queueId()) ? handover().refuse(caller, offset) : null;
+        if (refusal != null) {
+            return refusal;
+        }
         long validTo =
                 isPeriodic && staleCommits.isStale(caller, offset) ? offset - 1 : validToForCommit(caller, offset);
         Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation);
         CommitResult result = commit(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);
-        if (result == CommitResult.STORED || result == CommitResult.UNCHANGED) {
+        if ((result == CommitResult.STORED || result == CommitResult.UNCHANGED)
+                && !handover().finishBefore(caller, offset)) {
             offsets.movePops(caller.group(), caller.topic(), caller.queueId(), offset);
         }
         return result;

@@ -91,6 +91,14 @@ final class HeldPulls {
         return pull.response;
     }
 
+    /** Holds a pull while its group pops the queue. It gets no messages, so that its next pull is decided anew. */
+    CompletionStage<Reply> holdForHandover(PullMessage request, Caller caller, long deadlineNanos) {
+        Held pull = create(request, caller, TagSelection.ALL, request.queueOffset(), deadlineNanos);
+        pull.awaitsHandover = true;
+        pull.register();
+        return pull.response;
+    }
+
     private Held create(PullMessage request, Caller caller, TagSelection tags, long offset, long deadlineNanos) {
         if (!quota.hasRoomFor(caller.connection().id(), request.consumerGroup(), slots(request))) {
             // An empty response would make the consumer retry at once, in an endless loop.
@@ -143,6 +151,9 @@ final class HeldPulls {
         /** Whether it waits for its group to be resumed. */
         private volatile boolean paused;
 
+        /** Whether it waits for its group's pops to leave the queue. */
+        private volatile boolean awaitsHandover;
+
         /** Whether it was ever throttled. It then leaves it to the consumer to continue after filtered messages. */
         private volatile boolean hasBacklog;
 
@@ -163,9 +174,9 @@ final class HeldPulls {
             // An event between the read and the registration has not woken this pull.
             if (polls.isReleased() && polls.remove(queue, this)) {
                 release();
-            } else if (isResetPending() && polls.remove(queue, this)) {
+            } else if (!awaitsHandover && isResetPending() && polls.remove(queue, this)) {
                 afterReset();
-            } else if (!paused && (throttled ? hasTurn : hasUnread()) && polls.remove(queue, this)) {
+            } else if (!awaitsHandover && !paused && (throttled ? hasTurn : hasUnread()) && polls.remove(queue, this)) {
                 wake();
             }
         }
@@ -190,7 +201,7 @@ final class HeldPulls {
 
         @Override
         public boolean isWokenBy(long nextOffset, OptionalLong lastTagsCode) {
-            if (throttled || paused) {
+            if (throttled || paused || awaitsHandover) {
                 return false;
             }
             if (offset == nextOffset - 1 && lastTagsCode.isPresent() && !tags.matches(lastTagsCode.getAsLong())) {
@@ -201,7 +212,9 @@ final class HeldPulls {
 
         @Override
         public boolean isDue(long nowNanos) {
-            return isOverdue(nowNanos) || (paused && !polls.isPaused(request.consumerGroup()));
+            return isOverdue(nowNanos)
+                    || (paused && !polls.isPaused(request.consumerGroup()))
+                    || (awaitsHandover && !positions.handover().mustWait(caller));
         }
 
         private boolean isOverdue(long nowNanos) {
@@ -210,6 +223,9 @@ final class HeldPulls {
 
         @Override
         public void wake() {
+            if (endsWithoutQueue()) {
+                return;
+            }
             paused = isWithheld(request, offset);
             ReadPermit permit = paused ? null : permit();
             if (permit == null) {
@@ -239,7 +255,7 @@ final class HeldPulls {
 
         @Override
         public void release() {
-            if (isResetPending() && isRedirectedBy(positions::decideAgain)) {
+            if (endsWithoutQueue() || (isResetPending() && isRedirectedBy(positions::decideAgain))) {
                 return;
             }
             if (isWithheld(request, offset)) {
@@ -257,6 +273,19 @@ final class HeldPulls {
                 response.complete(
                         Reply.failed(FLOW_CONTROL, Objects.requireNonNull(pacer).reject()));
             }
+        }
+
+        /** Responds without messages if its consumer does not have the queue, and returns whether it has done so. */
+        private boolean endsWithoutQueue() {
+            if (!awaitsHandover && !positions.handover().hasLost(caller)) {
+                return false;
+            }
+            try {
+                response.complete(reader.popped(request));
+            } catch (RequestFailed failure) {
+                response.completeExceptionally(failure);
+            }
+            return true;
         }
 
         /** Null if it must wait for its turn. */
@@ -286,7 +315,7 @@ final class HeldPulls {
         }
 
         private void respond(ReadResult result) {
-            response.complete(reader.reply(request, connection, result));
+            response.complete(reader.reply(request, caller, positions.handover(), result));
         }
 
         private boolean isResetPending() {
@@ -297,7 +326,7 @@ final class HeldPulls {
         void afterReset() {
             // The messages that it has passed may be those that a lane has handed back.
             offset = request.queueOffset();
-            if (!isResetPending() || !isRedirectedBy(positions::decideAgain)) {
+            if (!endsWithoutQueue() && (!isResetPending() || !isRedirectedBy(positions::decideAgain))) {
                 wake();
             }
         }

@@ -2,6 +2,8 @@ package io.pharos.broker.pull;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.Handover;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.QueueSource;
@@ -24,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the messages for pulls, and encodes the responses. Thread-safe. */
@@ -86,14 +89,16 @@ final class PullReader {
     }
 
     private QueueRead readOf(PullMessage request, long offset, TagSelection tags) {
-        TagFilter filter = tags.isAll() ? TagFilter.ALL : tags;
+        TagFilter byTags = tags.isAll() ? TagFilter.ALL : tags;
+        TagFilter filter = tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : byTags;
+        LongPredicate skipped = tags.skipped();
         return new QueueRead(
                 request.topic(),
                 request.queueId(),
                 offset,
                 maxMessages(request),
                 maxBytes(request),
-                tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : filter,
+                skipped == null ? filter : new SkippingFilter(filter, skipped),
                 request.consumerGroup(),
                 false);
     }
@@ -128,7 +133,8 @@ final class PullReader {
         }
     }
 
-    Reply reply(PullMessage request, Connection connection, ReadResult found) {
+    Reply reply(PullMessage request, Caller caller, Handover handover, ReadResult found) {
+        Connection connection = caller.connection();
         if (wouldPileUp(connection, found)) {
             // The connection is not read until its output has drained, so the next pull waits in the socket.
             found.release();
@@ -145,6 +151,8 @@ final class PullReader {
                 found.next(),
                 connection.id());
         int code = responseCode(found.status(), request.queueOffset());
+        handover.responded(
+                caller, request.queueOffset(), code == ResponseCode.SUCCESS ? found.next() : request.queueOffset());
         if (code != ResponseCode.SUCCESS) {
             found.release();
             return new Reply(code, found.status().name(), header.toExt(), Command.NO_BODY);
@@ -180,6 +188,11 @@ final class PullReader {
         long offset = request.queueOffset();
         progress.pulled(request.consumerGroup(), request.topic(), request.queueId(), offset, offset, connection.id());
         return at(request, offset, ResponseCode.PULL_NOT_FOUND, "GROUP_PAUSED");
+    }
+
+    /** The same for a queue that the group pops. It counts as no delivery, because the pull's offset may be old. */
+    Reply popped(PullMessage request) {
+        return at(request, request.queueOffset(), ResponseCode.PULL_NOT_FOUND, "QUEUE_POPPED");
     }
 
     /** A response without messages that says where to continue. */

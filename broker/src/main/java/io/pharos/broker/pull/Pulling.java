@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.Handover;
 import io.pharos.broker.position.internal.PullPositions;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.broker.queue.internal.LocalQueues;
@@ -313,9 +314,17 @@ public final class Pulling implements ArrivalListener {
     }
 
     private CompletionStage<Reply> decide(PullMessage request, Caller caller, TagSelection tags) {
-        Redirect redirect = positions.decide(request, caller);
+        Handover handover = positions.handover();
+        long holdMillis = holdMillis(request);
+        if (!handover.admit(request, caller, holdMillis)) {
+            return holdMillis > 0 && !polls.isReleased()
+                    ? held.holdForHandover(request, caller, deadline(holdMillis))
+                    : CompletableFuture.completedFuture(reader.popped(request));
+        }
+        Redirect decided = positions.decide(request, caller);
+        Redirect redirect = decided == null ? handover.redirect(caller, request.queueOffset()) : decided;
         CompletionStage<Reply> reply = redirect == null
-                ? read(request, caller, tags)
+                ? read(request, caller, tags.skipping(handover.finished(caller, request.queueOffset())))
                 : CompletableFuture.completedFuture(reader.redirected(request, caller.connection(), redirect));
         return caller.client() == Caller.Client.LIBRARY_WITH_FIXED_FILE
                 ? reply.thenApply(Pulling::keepingBuffer)
@@ -411,7 +420,7 @@ public final class Pulling implements ArrivalListener {
                 PullReader.responseCode(result.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;
         return isEmpty && holdMillis > 0 && !polls.isReleased()
                 ? held.hold(request, caller, tags, result.next(), deadline(holdMillis))
-                : CompletableFuture.completedFuture(reader.reply(request, caller.connection(), result));
+                : CompletableFuture.completedFuture(reader.reply(request, caller, positions.handover(), result));
     }
 
     private long holdMillis(PullMessage request) {

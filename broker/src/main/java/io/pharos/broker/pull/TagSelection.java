@@ -4,6 +4,7 @@ import io.pharos.store.TagFilter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +25,16 @@ public final class TagSelection implements TagFilter {
 
     private final @Nullable Function<String, @Nullable String> sqlByTopic;
 
+    /** The offsets that it skips whatever their messages are; null for none. */
+    private final @Nullable LongPredicate skipped;
+
     private TagSelection(
             int @Nullable [] codes,
             @Nullable TagSelection others,
             Runnable onSkipped,
-            @Nullable Function<String, @Nullable String> sqlByTopic) {
+            @Nullable Function<String, @Nullable String> sqlByTopic,
+            @Nullable LongPredicate skipped) {
+        this.skipped = skipped;
         this.sqlByTopic = sqlByTopic;
         this.codes = codes;
         this.others = others;
@@ -36,7 +42,7 @@ public final class TagSelection implements TagFilter {
     }
 
     private TagSelection(int @Nullable [] codes) {
-        this(codes, null, () -> {}, null);
+        this(codes, null, () -> {}, null, null);
     }
 
     /** Selects by an SQL92 expression, which is compiled when it is first used. */
@@ -45,7 +51,7 @@ public final class TagSelection implements TagFilter {
     }
 
     static TagSelection ofSqlByTopic(Function<String, @Nullable String> expressions) {
-        return new TagSelection(null, null, () -> {}, expressions);
+        return new TagSelection(null, null, () -> {}, expressions, null);
     }
 
     /** Whether an SQL92 filter selects. All tags match then. */
@@ -84,7 +90,17 @@ public final class TagSelection implements TagFilter {
 
     /** Returns the same selection, which also reports each message that it skips and {@code wanted} matches. */
     public TagSelection beside(TagSelection wanted, Runnable missed) {
-        return codes == null || wanted.isSql() ? this : new TagSelection(codes, wanted, missed, null);
+        return codes == null || wanted.isSql() ? this : new TagSelection(codes, wanted, missed, null, skipped);
+    }
+
+    /** The same selection without some offsets of its queue. */
+    TagSelection skipping(@Nullable LongPredicate offsets) {
+        return offsets == null ? this : new TagSelection(codes, others, onSkipped, sqlByTopic, offsets);
+    }
+
+    @Nullable
+    LongPredicate skipped() {
+        return skipped;
     }
 
     /** Returns the union of one or more selections. */

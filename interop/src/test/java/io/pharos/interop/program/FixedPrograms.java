@@ -35,6 +35,7 @@ import io.pharos.interop.program.Step.Reset;
 import io.pharos.interop.program.Step.Send;
 import io.pharos.interop.program.Step.SendToOneQueue;
 import io.pharos.interop.program.Step.Start;
+import io.pharos.interop.program.Step.StartPopping;
 import io.pharos.interop.program.Step.Stop;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +122,17 @@ final class FixedPrograms {
                         new SendToOneQueue(BAD),
                         ASK_DOCTOR,
                         SKIP),
+                Program.of(
+                        JAVA_5_5_0,
+                        ORDERLY,
+                        FIRST,
+                        new Start(0),
+                        new StartPopping(2),
+                        new Send(5),
+                        SETTLE,
+                        new Stop(0),
+                        new Send(2),
+                        KILL_BROKER),
                 Program.of(GRPC_JAVA, GRPC_SIMPLE, LAST, KILL_BROKER, new Start(0), new SendToOneQueue(GOOD), SETTLE)));
         return new Batch(Topology.TWO_GROUPS, programs);
     }

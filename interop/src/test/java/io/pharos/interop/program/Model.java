@@ -143,6 +143,11 @@ final class Model {
         }
     }
 
+    /** A queue is handed over from pull to pop, so the new member explains no repeat. */
+    void startedPopping(int member) {
+        running.add(member);
+    }
+
     /** As in Apache RocketMQ, the end of a queue means its first message if it still has that. A pop gets the last one. */
     private boolean mayStartBefore(Message message) {
         return way.broadcastsByPop()

@@ -105,6 +105,8 @@ final class ProgramRun {
                 traffic.sendToFirstQueue(isKnown ? send.first() : Outcome.GOOD);
             } else if (step instanceof Step.Start start) {
                 start(start.member());
+            } else if (step instanceof Step.StartPopping start) {
+                startPopping(start.member());
             } else if (step instanceof Step.Stop stop) {
                 stop(stop.member());
             } else if (step instanceof Step.Lane change) {
@@ -216,6 +218,22 @@ final class ProgramRun {
                 }
                 observer.pause();
             }
+        }
+    }
+
+    private void startPopping(int member) {
+        if (!running.isEmpty() && running.add(member)) {
+            history.add("member " + member + " starts to pop", model -> model.startedPopping(member));
+            observer.expectDelay();
+            hosts.operator().run("createGroup", name, Way.POP_KEYS);
+            hosts.of(program.library(), member)
+                    .run(
+                            "start",
+                            name,
+                            member,
+                            Way.POP_KEYS,
+                            program.from(),
+                            cluster.groups().size());
         }
     }
 

@@ -75,6 +75,19 @@ sealed interface Step {
         }
     }
 
+    /** Gives the group order per key, and starts a member that pops beside those that pull, as a rolling deploy does. */
+    record StartPopping(int member) implements Step {
+        @Override
+        public boolean isPortable() {
+            return false;
+        }
+
+        @Override
+        public String toString() {
+            return "new StartPopping(" + member + ")";
+        }
+    }
+
     record Stop(int member) implements Step {
         @Override
         public String toString() {

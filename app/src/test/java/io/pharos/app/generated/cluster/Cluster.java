@@ -79,6 +79,11 @@ public abstract class Cluster implements AutoCloseable {
         master(broker).broker().upload();
     }
 
+    /** Lets the second pass for which the masters wait for the last commits of a consumer that has left. */
+    public void awaitLastCommits() {
+        running().forEach(broker -> master(broker).skip(Duration.ofSeconds(1)));
+    }
+
     /** Lets real time pass for a master. */
     public void idle(String broker, Duration time) {
         master(broker).idle(time);

@@ -79,6 +79,11 @@ final class Node {
         broker.scanForStuckQueues();
     }
 
+    /** Lets a moment pass on that clock. */
+    void skip(Duration time) {
+        skippedNanos.addAndGet(time.toNanos());
+    }
+
     int grpcPort() {
         if (grpcPort == 0) {
             grpcPort = TestPorts.reserve();

@@ -162,7 +162,7 @@ public final class Group {
         return positions.computeIfAbsent(queue, absent -> new Position(queue, 0, now));
     }
 
-    /** A group pulls or pops, never both at once. */
+    /** A group pulls or pops, never both at once. A consumer of the other way only waits. */
     public Member join(int number) {
         pops = false;
         receipts.clear();

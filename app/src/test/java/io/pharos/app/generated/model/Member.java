@@ -14,6 +14,9 @@ public final class Member {
     /** Where a polling consumer was moved back. It may still commit its old offset, so each connection is checked. */
     private final Set<QueueRef> movedBack = new HashSet<>();
 
+    /** The queues that it has taken over while pops had left unfinished messages there. */
+    private final Set<QueueRef> afterPops = new HashSet<>();
+
     /**
      * The next message for this consumer.
      *
@@ -39,13 +42,32 @@ public final class Member {
         cursors.put(queue, new Cursor(offset, false));
     }
 
+    /** The consumer takes a queue over at its group's offset. */
+    public void takeOver(Queue queue, long offset) {
+        startAt(queue.ref(), offset);
+        if (group.position(queue) != null && group.position(queue).hasLeases()) {
+            afterPops.add(queue.ref());
+        }
+    }
+
+    private boolean continuesPops(Queue queue) {
+        return afterPops.contains(queue.ref()) && group.position(queue) != null;
+    }
+
+    private long nextOwed(Queue queue, long from) {
+        return continuesPops(queue) ? group.position(queue).nextUnfinished(from) : from;
+    }
+
     public void release(QueueRef queue) {
+        afterPops.remove(queue);
         cursors.remove(queue);
         movedBack.remove(queue);
     }
 
     /** The consumer has a new connection. */
     public void reconnected() {
+        // The broker would take its old offset for a seek.
+        Set.copyOf(afterPops).forEach(this::release);
         movedBack.forEach(queue -> cursors.computeIfPresent(queue, (same, cursor) -> new Cursor(cursor.next(), true)));
     }
 
@@ -60,7 +82,7 @@ public final class Member {
             Rule.PULL.expect(
                     "the offset of the pull",
                     from,
-                    queue.retained(cursors.get(queue.ref()).next()));
+                    queue.retained(nextOwed(queue, cursors.get(queue.ref()).next())));
         }
         Rule.PULL.check(deliveries.size() <= max, () -> "more than " + max + " messages: " + deliveries);
         Rule.PULL.check(!deliveries.isEmpty() || from == queue.end(), () -> "nothing before the queue's end");
@@ -68,7 +90,7 @@ public final class Member {
         for (Delivery delivery : deliveries) {
             Rule.PULL.expect(
                     "a delivery", delivery, new Delivery(queue.at(next), queue.ref(), next, 0, delivery.handle()));
-            next++;
+            next = nextOwed(queue, next + 1);
         }
         startAt(queue.ref(), next);
         group.pulled(queue, deliveries);
@@ -76,7 +98,12 @@ public final class Member {
 
     /** Checks the commit of a consumer's place. */
     public void committed(Queue queue, boolean taken, long now) {
-        group.committed(queue, cursors.get(queue.ref()).next(), taken, now);
+        long offset = cursors.get(queue.ref()).next();
+        if (continuesPops(queue) && group.position(queue).hasLeases()) {
+            group.position(queue).finishBefore(offset);
+        } else {
+            group.committed(queue, offset, taken, now);
+        }
     }
 
     /** Checks and adopts the group's offset after the commit of a doubted place; -1 if it has none. */
@@ -94,6 +121,9 @@ public final class Member {
 
     /** The messages from an offset on are gone, and others will get their offsets. */
     void lost(QueueRef queue, long end) {
+        if (afterPops.contains(queue)) {
+            release(queue);
+        }
         cursors.computeIfPresent(queue, (same, cursor) -> cursor.next() > end ? new Cursor(end, true) : cursor);
     }
 
@@ -107,6 +137,7 @@ public final class Member {
 
     /** Running consumers follow a reset. */
     void reset(QueueRef queue, long offset) {
+        afterPops.remove(queue);
         cursors.computeIfPresent(queue, (same, cursor) -> new Cursor(offset, false));
     }
 }

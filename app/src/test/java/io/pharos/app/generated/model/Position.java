@@ -84,8 +84,26 @@ public final class Position {
         return offset < next && !leases.containsKey(offset) && !passedOver.contains(offset);
     }
 
-    boolean hasLeases() {
+    /** Whether pops have left it with unfinished messages before finished ones, or with receipts. */
+    public boolean hasLeases() {
         return next > offset();
+    }
+
+    /** Where a consumer that pulls continues: it skips what pops have finished after the group's offset. */
+    long nextUnfinished(long from) {
+        long offset = from;
+        while (offset < next && hasPassed(offset)) {
+            offset++;
+        }
+        return offset;
+    }
+
+    /** A consumer that has taken over from pops commits. What they have finished after that offset stays finished. */
+    void finishBefore(long offset) {
+        leases.headMap(offset).values().forEach(Lease::end);
+        leases.headMap(offset).clear();
+        passedOver.headSet(offset).clear();
+        next = Math.max(next, offset);
     }
 
     Stream<Lease> leases() {

@@ -17,6 +17,7 @@ public enum Rule {
     PULL("A pull delivers the messages at the consumer's position, and skips none.", "applications/consumers.md"),
     COMMIT("A commit moves the group's offset, unless it would undo a reset.", "applications/consumers.md"),
     POP("A pop delivers what the group is owed, with its retry count.", "applications/pop.md"),
+    HANDOVER("A group reads a queue by pull or by pop, never by both at once.", "applications/pop.md"),
     KEY_TURNS("Only the first unfinished messages of a key are delivered.", "applications/keys.md"),
     RUNS("A run is no longer than its consumer accepts, and is acknowledged in order.", "reference/delivery.md"),
     CARRIED_ACKS("A pop confirms its acknowledgements if all are valid.", "reference/protocol-extensions.md"),

@@ -83,13 +83,14 @@ public final class ClientSteps {
             Group reader = world.model.group(group);
             boolean fromLatest = reader.application().fromLatest();
             world.stopMembers(reader);
+            world.endPops(reader);
             Member member = reader.join(1);
             reader.subscribed(world.model.topic(topic), List.of(), true, world.model.now());
             JavaClient.Polling consumer = client.startPolling(group, topic, fromLatest);
             for (Queue queue : queues(world)) {
                 long start = consumer.position(queue.ref());
                 reader.checkStart(world.model.topic(topic), queue, fromLatest, start, world.model.now());
-                member.startAt(queue.ref(), start);
+                member.takeOver(queue, start);
             }
             List<Delivery> deliveries = pollToEnd(world, consumer);
             world.note(deliveries.size() + " messages");

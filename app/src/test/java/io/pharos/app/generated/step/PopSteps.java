@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What consumers do that pop. A pop stops the group's pull consumers first. */
 public final class PopSteps {
-    private static final int INVISIBLE_MINUTES = 2;
+    static final int INVISIBLE_MINUTES = 2;
     private static final int LONGEST_RUN = 1_000;
 
     private PopSteps() {}

@@ -43,7 +43,7 @@ public final class PullSteps {
         group.subscribed(world.model.topic(queue.ref().topic()), List.of(), true, world.model.now());
         long offset = world.client(member).takeOver(queue.ref(), atEndIfNew);
         group.checkStart(world.model.topic(queue.ref().topic()), queue, atEndIfNew, offset, world.model.now());
-        member.startAt(queue.ref(), offset);
+        member.takeOver(queue, offset);
     }
 
     /** Gives a queue to a consumer. Another one that has yet to hear of lost messages has not heard of this either. */
@@ -149,7 +149,8 @@ public final class PullSteps {
                 return false;
             }
             Position position = world.model.group(group).position(world.model.queue(queue));
-            return world.model.group(group).application().polling() && (position == null || !position.isResetPending());
+            return world.model.group(group).application().polling()
+                    && (position == null || (!position.isResetPending() && !position.hasLeases()));
         }
 
         @Override
@@ -158,6 +159,7 @@ public final class PullSteps {
             Member owner = owner(world, world.model.group(group), member, target);
             long offset = target.end() * percent / 100;
             world.client(owner).seek(queue, offset);
+            owner.release(queue);
             owner.startAt(queue, offset);
             pull(world, world.model.group(group), member, target, 1);
         }

@@ -183,8 +183,16 @@ public final class World implements AutoCloseable {
         return consumers.get(member);
     }
 
+    /** Lets the time pass after which the queues that a group has popped are free for pulls. */
+    void endPops(Group group) {
+        if (group.pops()) {
+            run(new MachineSteps.Advance(PopSteps.INVISIBLE_MINUTES));
+        }
+    }
+
     /** Starts a pull consumer. */
     Member start(Group group, int number) {
+        endPops(group);
         Member member = group.join(number);
         RawPullConsumer client = new RawPullConsumer(
                 wire(group.name() + number),
@@ -209,6 +217,7 @@ public final class World implements AutoCloseable {
     void stop(Group group, int number) {
         consumers.remove(group.members().get(number)).stop(cluster.running());
         group.leave(number);
+        cluster.awaitLastCommits();
     }
 
     /** A resend is refused while only consumers run that would not receive it. */

@@ -1,11 +1,17 @@
 package io.pharos.broker.offset.internal;
 
+import io.pharos.broker.position.internal.Handover;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of pop consumers, which a consumer offset only summarizes. Thread-safe. */
 public interface PopProgress {
     /** Of a broker without pop. */
     PopProgress NONE = new PopProgress() {};
+
+    /** Decides between the pulls and the pops of a queue. */
+    default Handover handover() {
+        return Handover.NONE;
+    }
 
     /** Whether a group has popped from a topic, and no pull consumer has got further since. */
     default boolean poppedLast(String group, String topic) {

@@ -60,6 +60,13 @@ final class KeyIndex {
         wakeUp.run();
     }
 
+    /** Whether it has exactly these queues. */
+    boolean covers(List<GroupQueue> names) {
+        return names.size() == queues.size()
+                && IntStream.range(0, names.size())
+                        .allMatch(i -> queues.get(i).name.equals(names.get(i)));
+    }
+
     boolean isCurrent(PopState state) {
         for (KeyQueue queue : queues) {
             if (!queue.state.equals(state.find(queue.name))) {

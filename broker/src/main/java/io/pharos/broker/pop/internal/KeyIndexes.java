@@ -86,7 +86,7 @@ final class KeyIndexes {
     @Nullable
     KeyIndex open(GroupTopic key, List<GroupQueue> queues, KeyRule rule, Runnable wakeUp) {
         KeyIndex index = find(key);
-        if (index == null || !index.rule.equals(rule) || index.queues.size() != queues.size()) {
+        if (index == null || !index.rule.equals(rule) || !index.covers(queues)) {
             index = replace(key, queues, rule);
         }
         if (index != null) {

@@ -70,6 +70,9 @@ final class Poller implements LongPoll {
     private volatile boolean stopped;
     private volatile boolean sawPause;
 
+    /** Whether the last poll has left queues to pull consumers. Nothing wakes it when they leave. */
+    private volatile boolean sawPulls;
+
     /** Whether a pop has had to wait for a lone run since the last tick. The end of such a run wakes nobody. */
     private volatile boolean hasWithheld;
 
@@ -202,6 +205,8 @@ final class Poller implements LongPoll {
         if (sawPause && !context.polls().isPaused(key.group())) {
             sawPause = false;
             wake();
+        } else if (sawPulls) {
+            wake();
         }
         List<Poll> overdue = new ArrayList<>();
         boolean idle;
@@ -288,6 +293,10 @@ final class Poller implements LongPoll {
         }
         List<GroupQueue> all = queuesOf(poll);
         servedQueues = all;
+        if (all.isEmpty()) {
+            hold(poll);
+            return true;
+        }
         context.rules().popping(key.group(), key.topic(), poll.consumer().host());
         long nowNanos = context.setup().clock().monotonicNanos();
         if (poll.notifyOnly() || mustAlign || nowNanos - alignedNanos > ALIGN_PERIOD_NANOS) {
@@ -310,9 +319,15 @@ final class Poller implements LongPoll {
     private List<GroupQueue> queuesOf(Poll poll) {
         List<GroupQueue> all =
                 context.rules().queues(key.group(), key.topic(), poll.request().queueId());
-        return key.instance() == GroupQueue.SHARED
-                ? all
-                : all.stream().map(queue -> queue.withInstance(key.instance())).toList();
+        if (key.instance() != GroupQueue.SHARED) {
+            return all.stream().map(queue -> queue.withInstance(key.instance())).toList();
+        }
+        List<GroupQueue> free = context.handover().withoutPulled(all);
+        if (sawPulls && !free.equals(servedQueues)) {
+            mustAlign = true;
+        }
+        sawPulls = free.size() < all.size();
+        return free;
     }
 
     /** A client that receives a broadcast shares no queue with the others, whatever it was assigned. */

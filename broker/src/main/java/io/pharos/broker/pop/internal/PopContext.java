@@ -19,6 +19,7 @@ record PopContext(
         PopOffsets offsets,
         KeyIndexes keys,
         Attempts attempts,
+        QueueHandover handover,
         LongPolls polls,
         PopRules rules,
         PopService.Setup setup,

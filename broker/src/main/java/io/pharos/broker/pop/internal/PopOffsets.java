@@ -243,6 +243,21 @@ final class PopOffsets {
                 && (isReset(queue) || committed(queue) > known.position().cursor());
     }
 
+    /** Whether the pop state says what its group has finished: nothing has moved the group since. The queue must be open. */
+    boolean isCurrent(GroupQueue queue, PopQueue known) {
+        try {
+            return !isOutdated(queue, known)
+                    && !isMoving(queue)
+                    && known.position().cursor() <= store.maxOffset(queue.topic(), queue.queueId());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private synchronized boolean isMoving(GroupQueue queue) {
+        return pendingCommits.containsKey(queue);
+    }
+
     private boolean isReset(GroupQueue queue) {
         return reset(queue) >= 0;
     }

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.client.internal.PullOwners;
 import io.pharos.protocol.broker.GroupConfig;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,15 @@ public interface PopRules {
 
     /** See {@link PopListener#popping}. */
     default void popping(String group, String topic, String host) {}
+
+    /** Whether a group exists, or is being created. */
+    default boolean hasGroup(String group) {
+        return true;
+    }
+
+    default PullOwners pullOwners() {
+        return PullOwners.NONE;
+    }
 
     /** Null if the group has none. */
     default @Nullable GroupConfig settingsOf(String group) {

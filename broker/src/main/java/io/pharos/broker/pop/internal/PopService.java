@@ -47,6 +47,7 @@ public final class PopService implements MasterService {
     private static final int RETAINED_PER_POLL = 1_300;
     private static final int RETAINED_PER_LEASE = 48;
     private static final int RETAINED_PER_QUEUE = 600;
+    private static final int RETAINED_PER_READER = 350;
     private static final int HEAP_PER_LAST_ATTEMPT = 16_384;
     private static final int TICKS_PER_SWEEP = 20;
 
@@ -113,8 +114,21 @@ public final class PopService implements MasterService {
                 state::leaseCount,
                 "group",
                 state.leasesByGroup()));
+        MemoryAccount readers = memory.open("queue_readers", MemoryBudget.Kind.TRANSIENT, RETAINED_PER_READER);
+        QueueHandover handover = new QueueHandover(state, popOffsets, rules, setup.clock, readers, this::finishPulled);
         context = new PopContext(
-                state, log, popOffsets, keys, attempts, polls, rules, setup, leases, leaseLimit, new AtomicInteger());
+                state,
+                log,
+                popOffsets,
+                keys,
+                attempts,
+                handover,
+                polls,
+                rules,
+                setup,
+                leases,
+                leaseLimit,
+                new AtomicInteger());
         broadcasts = new Broadcasts(context, store, this::realign);
         receipts = new Receipts(context, this::acknowledged);
         quota = polls.newQuota("waiting_pops", setup.limits.polls, RETAINED_PER_POLL);
@@ -128,6 +142,7 @@ public final class PopService implements MasterService {
     @Override
     public synchronized void start() {
         master = true;
+        handover().lead();
         context.offsets().republishLeased();
         if (context.state().hasAny(key -> true)) {
             startTicking();
@@ -137,6 +152,7 @@ public final class PopService implements MasterService {
     @Override
     public synchronized void stop() {
         master = false;
+        handover().follow();
         if (ticking != null) {
             ticking.cancel();
             ticking = null;
@@ -212,7 +228,7 @@ public final class PopService implements MasterService {
             BooleanSupplier allowed,
             Supplier<@Nullable PopClient> client) {
         checkMaster();
-        List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
+        List<GroupQueue> queues = context.rules().queues(request.group(), request.topic(), request.queueId());
         long waitMillis =
                 context.polls().isReleased() ? 0 : Math.max(0, Math.min(request.pollMillis(), MAX_POLL_MILLIS));
         long deadline = context.setup().clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
@@ -222,9 +238,19 @@ public final class PopService implements MasterService {
             startTicking();
         }
         GroupTopic key = new GroupTopic(request.group(), request.topic());
-        return broadcasts.isBroadcast(key.group())
-                ? broadcasts.instanceOf(key, client.get()).thenCompose(number -> serve(key.withInstance(number), poll))
-                : serve(key, poll);
+        if (broadcasts.isBroadcast(key.group())) {
+            return broadcasts
+                    .instanceOf(key, client.get())
+                    .thenCompose(number -> serve(key.withInstance(number), poll));
+        }
+        handover().polling(key, poll, queues);
+        try {
+            return serve(key, poll);
+        } catch (RuntimeException refused) {
+            // Pulls wait for a poll until it has a result.
+            poll.result().completeExceptionally(refused);
+            throw refused;
+        }
     }
 
     private CompletableFuture<Popped> serve(GroupTopic key, Poll poll) {
@@ -306,6 +332,7 @@ public final class PopService implements MasterService {
         // Each suspending change takes one delivery off the count, and a consumer may suspend one delivery many times.
         boolean uncounts = suspend && queue.markSuspended(offset, popTime, true);
         queue.used(context.setup().clock.monotonicNanos());
+        handover().renewed(key);
         queue.beginExtension();
         return context.log()
                 .commit(new PopChange.Extend(key, offset, popTime, visibleAt, uncounts))
@@ -325,6 +352,16 @@ public final class PopService implements MasterService {
 
     public Attempts attempts() {
         return context.attempts();
+    }
+
+    public QueueHandover handover() {
+        return context.handover();
+    }
+
+    /** If that is not stored, later pops repeat these messages. */
+    private void finishPulled(GroupQueue key, long committed) {
+        CompletableFuture<Void> unused =
+                CompletableFuture.completedFuture(key).thenCompose(queue -> finish(queue, 0, committed));
     }
 
     int maxRetries(String group) {

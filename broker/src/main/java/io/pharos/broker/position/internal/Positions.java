@@ -35,6 +35,8 @@ public interface Positions {
     /** See {@link History#firstLossSince}. */
     long firstLossSince(long millis);
 
+    Handover handover();
+
     Starts starts();
 
     EndLookups endLookups();

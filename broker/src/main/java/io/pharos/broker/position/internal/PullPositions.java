@@ -25,6 +25,10 @@ public interface PullPositions {
         return Caller.Client.LIBRARY;
     }
 
+    default Handover handover() {
+        return Handover.NONE;
+    }
+
     /** Applies the commit that a pull carries, and decides on the pull. Returns null if it is served. */
     @Nullable
     Redirect decide(PullMessage pull, Caller caller);

@@ -3,6 +3,7 @@ package io.pharos.broker.pop.internal;
 import io.pharos.base.FileOps;
 import io.pharos.broker.MasterLog;
 import io.pharos.broker.client.FakeConnection;
+import io.pharos.broker.client.internal.PullOwners;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.QueueBounds;
@@ -56,15 +57,16 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     final Set<String> deadLetters = new HashSet<>();
     final List<GroupQueue> retryQueues = new ArrayList<>();
     final Offsets offsets;
+    final MessageStore store;
+    final LongPolls polls;
     PopService service;
     int maxRetries = MAX_RETRIES;
     int brokerRank;
     boolean isTopicOrdered;
+    PullOwners owners = PullOwners.NONE;
     GroupConfig group = GroupConfig.of(GROUP);
 
-    private final MessageStore store;
     private final MasterLog offsetLog;
-    private final LongPolls polls;
     private final PopService.Limits limits;
     private final Deque<Unconfirmed> unconfirmed = new ArrayDeque<>();
     private final List<ByteBuffer> sinceSnapshot = new ArrayList<>();
@@ -279,6 +281,11 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     @Override
     public GroupConfig settingsOf(String name) {
         return group;
+    }
+
+    @Override
+    public PullOwners pullOwners() {
+        return owners;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.pharos.broker.client.QueueLocks;
 import io.pharos.broker.client.StuckQueues;
 import io.pharos.broker.client.internal.LockOwners;
 import io.pharos.broker.client.internal.LostLocks;
+import io.pharos.broker.client.internal.PullOwners;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
@@ -56,6 +57,7 @@ public final class ClientsFeature implements Feature {
     private final QueueLocks locks;
     private final LostLocks lostLocks;
     private final LockOwners lockOwners;
+    private final RegisteredOwners owners;
     private final ClientCalls calls;
     private final Reconnections reconnections;
     private final Clients clients;
@@ -100,6 +102,7 @@ public final class ClientsFeature implements Feature {
                 reconnections,
                 locks,
                 groups::isNotified);
+        owners = new RegisteredOwners(clients, locks, lockOwners, lostLocks, clock);
         Duration after = Duration.ofSeconds(config.get(BrokerKeys.STUCK_QUEUE_SECONDS));
         int queues = (int) Math.min(Integer.MAX_VALUE, context.memory().heapBytes() / HEAP_PER_QUEUE);
         stuck = new StuckQueues(
@@ -122,6 +125,7 @@ public final class ClientsFeature implements Feature {
         broker.state(lockOwners);
         if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
             broker.masterService(locks.masterService(lockOwners));
+            broker.masterService(owners);
             // For the locks that end without a request.
             Scheduler.Cancellation unused = background.every(Duration.ofSeconds(1), () -> {
                 var unusedConfirmation = lockOwners.flush();
@@ -133,7 +137,10 @@ public final class ClientsFeature implements Feature {
             lostLocks.restore(
                     earlier.stream().map(member -> member.membership().group()).collect(Collectors.toSet()));
         }
-        clients.onUnregistered((group, clientId) -> members.remove(group, clientId, background));
+        clients.onUnregistered((group, clientId) -> {
+            members.remove(group, clientId, background);
+            owners.unregistered(group, clientId);
+        });
         broker.masterService(clients.masterService());
         broker.onConnectionClosed(clients::closed);
         broker.metrics(metrics -> {
@@ -142,6 +149,8 @@ public final class ClientsFeature implements Feature {
             show(metrics.server());
         });
         broker.onStart(() -> {
+            owners.restore(earlier);
+            background.every(Duration.ofSeconds(1), owners::expire);
             background.every(stuck.period(), stuck::look);
             background.every(MEMBERS_PERIOD, () -> members.note(this::currentMembers));
         });
@@ -164,6 +173,10 @@ public final class ClientsFeature implements Feature {
 
     public Reconnections reconnections() {
         return reconnections;
+    }
+
+    public PullOwners owners() {
+        return owners;
     }
 
     public LostLocks lostLocks() {

@@ -6,6 +6,7 @@ import io.pharos.broker.client.StuckQueues;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.position.internal.Caller;
 import io.pharos.broker.position.internal.Decisions.Buffer;
+import io.pharos.broker.position.internal.Handover;
 import io.pharos.broker.position.internal.Positions;
 import io.pharos.broker.position.internal.PullPositions;
 import io.pharos.broker.position.internal.Redirect;
@@ -105,6 +106,11 @@ public final class PulledOffsets implements Progress, PullPositions {
         return member.language() == Language.JAVA && member.version() >= FIRST_TO_LOWER_ITS_FILE
                 ? Caller.Client.LIBRARY
                 : Caller.Client.LIBRARY_WITH_FIXED_FILE;
+    }
+
+    @Override
+    public Handover handover() {
+        return positions.handover();
     }
 
     @Override

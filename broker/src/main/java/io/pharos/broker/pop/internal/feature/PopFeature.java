@@ -5,9 +5,11 @@ import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
+import io.pharos.base.Scheduler;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.client.internal.PullExemption;
+import io.pharos.broker.client.internal.PullOwners;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerConfig;
@@ -35,6 +37,7 @@ import io.pharos.broker.pop.internal.PopService;
 import io.pharos.broker.pop.internal.RequestModes;
 import io.pharos.broker.pop.internal.StoppedConsumers;
 import io.pharos.broker.pop.internal.UnorderedReads;
+import io.pharos.broker.position.internal.Handover;
 import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
@@ -69,6 +72,7 @@ import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.MessageStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -90,6 +94,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
 
     private static final int HEAP_PER_QUEUE = 2_048;
     private static final int HEAP_PER_POLL = 4_096;
+    private static final Duration SWEEP_PERIOD = Duration.ofSeconds(5);
 
     private final Supplier<BrokerConfig> config;
     private final MessageStore store;
@@ -102,6 +107,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
 
     private final ClusterClient cluster;
     private final Threads threads;
+    private final Scheduler background;
     private final PopService service;
     private final RequestModes modes;
     private final PopHandlers handlers;
@@ -147,6 +153,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
 
         this.cluster = cluster;
         this.threads = threads;
+        background = context.background();
         popModes = new PopModes(storage.state(), topics, clients.registry(), clients.reconnections(), context.clock());
         long heap = context.memory().heapBytes();
         PopService.Limits limits = new PopService.Limits(
@@ -207,6 +214,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
             metrics.server().gauge("pharos_held_pops", "Pops that wait for messages.", service::waitingPolls);
         });
         freeKeysOfStoppedConsumers(broker);
+        broker.onStart(() -> background.every(SWEEP_PERIOD, service.handover()::sweep));
         broker.onStop(StopStage.FLUSH, report -> service.publishOffsets());
 
         broker.onStop(StopStage.QUIESCE, report -> service.publishOffsets());
@@ -314,6 +322,21 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     }
 
     @Override
+    public Handover handover() {
+        return service.handover();
+    }
+
+    @Override
+    public PullOwners pullOwners() {
+        return clients.owners();
+    }
+
+    @Override
+    public boolean hasGroup(String group) {
+        return clients.rules().exists(group);
+    }
+
+    @Override
     public boolean poppedLast(String group, String topic) {
         return service.poppedLast(group, topic);
     }
@@ -354,7 +377,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     @Override
     public List<GroupQueue> queues(String group, String topic, int queueId) {
         TopicConfig known = pullRules.checkReadable(group, topic, queueId < 0 ? null : queueId, store);
-        if (!clients.rules().exists(group)) {
+        if (!hasGroup(group)) {
             throw new RequestFailed(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
                     "subscription group[" + Quoted.bounded(group) + "] does not exist; create it first");

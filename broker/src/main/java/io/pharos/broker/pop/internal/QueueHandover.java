@@ -1,0 +1,405 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.client.internal.PullOwners;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.position.internal.Caller;
+import io.pharos.broker.position.internal.CommitResult;
+import io.pharos.broker.position.internal.Handover;
+import io.pharos.broker.position.internal.Redirect;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.QueueName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a group read each queue by pull or by pop, never by both at once. The way that reads a queue keeps it for as long as
+ * its consumers run, so a newcomer cannot stop a group. Nothing is stored. Thread-safe.
+ *
+ * <p>Pops take over at the consumer offset. They finish messages out of order, so pulls take over with the pop state: they skip
+ * what pops have finished, and their commits finish the rest, until they have passed the cursor.
+ *
+ * <p>A poll is counted before it looks for pullers, and a puller is added before it looks for polls, so one of them sees the other.
+ */
+public final class QueueHandover implements Handover {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueHandover.class);
+
+    private final PopState state;
+    private final PopOffsets offsets;
+    private final PopRules rules;
+    private final Clock clock;
+    private final LogLimiter logLimiter;
+    private final MemoryAccount memory;
+    private final ObjLongConsumer<GroupQueue> finisher;
+    private final Poppers poppers;
+
+    /** The lock of each list guards its pullers. */
+    private final Map<GroupQueue, List<Puller>> queues = new ConcurrentHashMap<>();
+
+    private final AtomicInteger size = new AtomicInteger();
+
+    /** A slave does not move its pop state when a consumer rewinds. */
+    private volatile boolean isMaster;
+
+    /** {@code finisher} ends the popped messages of a queue before an offset. */
+    QueueHandover(
+            PopState state,
+            PopOffsets offsets,
+            PopRules rules,
+            Clock clock,
+            MemoryAccount memory,
+            ObjLongConsumer<GroupQueue> finisher) {
+        this.state = state;
+        this.offsets = offsets;
+        this.rules = rules;
+        this.finisher = finisher;
+        this.clock = clock;
+        logLimiter = new LogLimiter(clock, "handovers", Duration.ofSeconds(10), 20);
+        poppers = new Poppers(clock, () -> memory.hasRoomFor(1));
+        this.memory = memory.countBy(() -> (long) size.get() + poppers.size());
+    }
+
+    /** The broker has become the master. The holders of its leases may still be working. */
+    void lead() {
+        isMaster = true;
+        state.forEach((queue, popped) -> {
+            if (popped.leaseCount() > 0 && queue.instance() == GroupQueue.SHARED) {
+                poppers.inherit(queue.groupTopic());
+            }
+        });
+    }
+
+    void follow() {
+        isMaster = false;
+    }
+
+    /** A consumer has changed an invisible time. */
+    void renewed(GroupQueue queue) {
+        poppers.renewed(queue.groupTopic());
+    }
+
+    /** Must be called before a poll is served. {@code all} are the queues of its topic. */
+    void polling(GroupTopic key, Poll poll, List<GroupQueue> all) {
+        poppers.polling(key, poll, PopMode.of(rules.settingsOf(key.group())).hasKeys());
+        long connectionId = poll.consumer().id();
+        if (!queues.isEmpty() && owners().isMember(key.group(), connectionId)) {
+            all.forEach(queue -> changedToPop(queue, connectionId));
+        }
+    }
+
+    /** After {@code mqadmin setConsumeMode}, a member drops its queues and pops over the same connection. */
+    private void changedToPop(GroupQueue queue, long connectionId) {
+        Entry entry = find(queue, connectionId);
+        if (entry != null) {
+            synchronized (entry.all) {
+                entry.puller.loseQueue();
+            }
+        }
+    }
+
+    /** The queues that a poll may read. It is the same list if pulls have none of them. */
+    List<GroupQueue> withoutPulled(List<GroupQueue> all) {
+        List<GroupQueue> free = all;
+        for (int i = 0; i < all.size(); i++) {
+            if (isPulled(all.get(i))) {
+                free = free.size() < all.size() ? free : new ArrayList<>(all.subList(0, i));
+            } else if (free.size() < all.size()) {
+                free.add(all.get(i));
+            }
+        }
+        return free;
+    }
+
+    /** Takes the queue from the pullers whose claims have lapsed, so that none of them can resume beside the pop. */
+    private boolean isPulled(GroupQueue queue) {
+        List<Puller> pullers = queues.get(queue);
+        if (pullers == null) {
+            return isReserved(queue);
+        }
+        long nowNanos = clock.monotonicNanos();
+        synchronized (pullers) {
+            for (Puller puller : pullers) {
+                if (puller.claims(queue, owners(), nowNanos)) {
+                    report(puller, queue, "pops wait until a pull consumer leaves the queue");
+                    return true;
+                }
+            }
+            pullers.forEach(Puller::loseQueue);
+        }
+        return isReserved(queue);
+    }
+
+    private PullOwners owners() {
+        return rules.pullOwners();
+    }
+
+    private boolean isReserved(GroupQueue queue) {
+        return owners().isReserved(queue.group(), new QueueName(queue.topic(), queue.queueId()));
+    }
+
+    private static GroupQueue queueOf(Caller caller) {
+        return new GroupQueue(caller.group(), caller.topic(), caller.queueId());
+    }
+
+    private static boolean sharesQueues(Caller caller) {
+        return caller.kind() != Caller.Kind.TOOL && caller.kind() != Caller.Kind.BROADCAST;
+    }
+
+    /** Any other pull may only look, unless its connection has committed in the queue. */
+    private boolean isOfConsumer(PullMessage pull, Caller caller) {
+        if (caller.clientId() != null) {
+            return caller.client() != Caller.Client.APPLICATION;
+        }
+        return pull.has(PullMessage.COMMIT)
+                || (caller.kind() == Caller.Kind.LITE_PULL && owners().isReconnecting(caller.group()));
+    }
+
+    /** A puller with the list whose lock guards it. */
+    private record Entry(GroupQueue queue, List<Puller> all, Puller puller) {}
+
+    private @Nullable Entry find(Caller caller) {
+        return sharesQueues(caller) ? find(queueOf(caller), caller.connection().id()) : null;
+    }
+
+    private @Nullable Entry find(GroupQueue queue, long connectionId) {
+        List<Puller> all = queues.get(queue);
+        if (all != null) {
+            synchronized (all) {
+                for (Puller puller : all) {
+                    if (puller.connection.id() == connectionId) {
+                        return new Entry(queue, all, puller);
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Null if the broker is short of memory. The consumer is then served as if it only looked. */
+    private @Nullable Entry add(Caller caller) {
+        if (!sharesQueues(caller) || !memory.hasRoomFor(1) || !rules.hasGroup(caller.group())) {
+            return null;
+        }
+        GroupQueue queue = queueOf(caller);
+        Puller puller = new Puller(caller.connection(), clock.monotonicNanos());
+        List<Puller> all = queues.compute(queue, (same, known) -> {
+            List<Puller> pullers = known == null ? new ArrayList<>(1) : known;
+            synchronized (pullers) {
+                pullers.add(puller);
+            }
+            return pullers;
+        });
+        size.incrementAndGet();
+        return new Entry(queue, all, puller);
+    }
+
+    @Override
+    public boolean admit(PullMessage pull, Caller caller, long holdMillis) {
+        Entry known = find(caller);
+        Entry entry = known == null && isOfConsumer(pull, caller) ? add(caller) : known;
+        if (entry == null) {
+            return true;
+        }
+        // Before its heartbeat, a consumer is one that has reconnected, and its offset may be old.
+        boolean maySeek = caller.kind() != Caller.Kind.PUSH && (known != null || caller.clientId() != null);
+        long offset = pull.queueOffset();
+        boolean isBelowGroup = maySeek && offset < offsets.committed(entry.queue);
+        synchronized (entry.all) {
+            if (caller.clientId() != null && entry.puller.state() != Puller.State.READING) {
+                poppers.changedToPull(
+                        entry.queue.groupTopic(), caller.connection().id());
+            }
+            boolean isAdmitted = tryTake(entry, caller);
+            entry.puller.pulling(offset, isBelowGroup, holdMillis, clock.monotonicNanos());
+            return isAdmitted;
+        }
+    }
+
+    private boolean tryTake(Entry entry, Caller caller) {
+        boolean isFree = !isPopped(entry.queue, entry.all);
+        entry.puller.asked(caller, isFree, clock.monotonicNanos());
+        if (!isFree) {
+            report(entry.puller, entry.queue, "pull consumer waits until pop consumers leave the queue");
+        }
+        return isFree;
+    }
+
+    /** Whether pops have a queue. Call it under the lock of its pullers. */
+    private boolean isPopped(GroupQueue queue, List<Puller> pullers) {
+        if (!(poppers.isPopped(queue) && !isReserved(queue)) && !isBeingProcessed(queue)) {
+            return false;
+        }
+        long nowNanos = clock.monotonicNanos();
+        return pullers.stream().noneMatch(puller -> puller.claims(queue, owners(), nowNanos));
+    }
+
+    private boolean isBeingProcessed(GroupQueue queue) {
+        PopQueue popped = poppers.mayBeWorking(queue.groupTopic()) ? state.find(queue) : null;
+        return popped != null
+                && isMaster
+                && !offsets.isOutdated(queue, popped)
+                && popped.lowestLease(clock.wallMillis()).isPresent();
+    }
+
+    private void report(Puller puller, GroupQueue queue, String what) {
+        if (puller.tryReport() && logLimiter.allows()) {
+            LOG.info(
+                    "{} group=[{}] topic=[{}] queue=[{}] pullConsumer=[{}]",
+                    what,
+                    Quoted.bounded(queue.group()),
+                    Quoted.bounded(queue.topic()),
+                    queue.queueId(),
+                    Quoted.bounded(puller.name()));
+        }
+    }
+
+    @Override
+    public boolean mustWait(Caller caller) {
+        Entry entry = find(caller);
+        if (entry == null) {
+            return false;
+        }
+        synchronized (entry.all) {
+            return isPopped(entry.queue, entry.all);
+        }
+    }
+
+    @Override
+    public boolean hasLost(Caller caller) {
+        Entry entry = find(caller);
+        if (entry == null) {
+            return false;
+        }
+        synchronized (entry.all) {
+            return entry.puller.state() == Puller.State.WAITING;
+        }
+    }
+
+    /** The pop state of a queue; null unless it still says what the group has finished. */
+    private @Nullable PopQueue currentState(GroupQueue queue) {
+        PopQueue popped = state.find(queue);
+        return popped != null && isMaster && offsets.isCurrent(queue, popped) ? popped : null;
+    }
+
+    @Override
+    public @Nullable Redirect redirect(Caller caller, long offset) {
+        Entry entry = find(caller);
+        if (entry == null) {
+            return null;
+        }
+        PopQueue popped = currentState(entry.queue);
+        synchronized (entry.all) {
+            Puller puller = entry.puller;
+            long target = offset;
+            if (popped != null && !puller.isReplaying()) {
+                // A reset may have moved the group back while the consumer waited.
+                target = popped.nextUnfinished(puller.state() == Puller.State.RETURNING ? 0 : offset);
+            }
+            // An application may keep to its own offset, so it is redirected once.
+            if (target == offset || caller.client() == Caller.Client.APPLICATION) {
+                puller.returned();
+            }
+            if (target == offset) {
+                return null;
+            }
+            puller.redirected(target);
+            return target > offset
+                    ? new Redirect(target, Redirect.Reason.CONSUMED_MEANWHILE, false)
+                    : new Redirect(target, Redirect.Reason.OFFSET_RESET, true);
+        }
+    }
+
+    @Override
+    public @Nullable LongPredicate finished(Caller caller, long offset) {
+        PopQueue popped = currentState(queueOf(caller));
+        if (popped == null || offset >= popped.position().cursor() || !continuesPops(caller)) {
+            return null;
+        }
+        return each -> popped.statusOf(each) == PopQueue.Status.FINISHED;
+    }
+
+    private boolean continuesPops(Caller caller) {
+        Entry entry = find(caller);
+        if (entry == null) {
+            return false;
+        }
+        synchronized (entry.all) {
+            return !entry.puller.isReplaying();
+        }
+    }
+
+    @Override
+    public void responded(Caller caller, long from, long to) {
+        Entry entry = find(caller);
+        if (entry != null) {
+            synchronized (entry.all) {
+                entry.puller.responded(from, to, clock.monotonicNanos());
+            }
+        }
+    }
+
+    @Override
+    public @Nullable CommitResult refuse(Caller caller, long offset) {
+        Entry known = find(caller);
+        // Pharos's client is no member only if it has assigned itself its queues, or was removed as unresponsive.
+        boolean isConsumer = caller.clientId() != null || caller.client() != Caller.Client.PHAROS;
+        Entry entry = known == null && isConsumer ? add(caller) : known;
+        if (entry == null) {
+            return null;
+        }
+        PopQueue popped = currentState(entry.queue);
+        boolean isBehind = popped != null && offset < popped.position().consumed();
+        synchronized (entry.all) {
+            Puller puller = entry.puller;
+            boolean neverSeeks = caller.kind() == Caller.Kind.PUSH;
+            if (!tryTake(entry, caller) || (popped != null && puller.state() == Puller.State.RETURNING)) {
+                // Clients log an error, so a commit gets none if it only repeats what the group has finished.
+                return offset <= offsets.committed(entry.queue) && (neverSeeks || puller.mayStartAt(offset))
+                        ? CommitResult.OUTDATED
+                        : CommitResult.OVERTAKEN;
+            }
+            boolean isStale = isBehind && !puller.isReplaying() && (neverSeeks || puller.continuesAt(offset));
+            puller.committed(offset, clock.monotonicNanos());
+            return isStale ? CommitResult.OUTDATED : null;
+        }
+    }
+
+    @Override
+    public boolean finishBefore(Caller caller, long offset) {
+        GroupQueue queue = queueOf(caller);
+        PopQueue popped = currentState(queue);
+        if (popped == null || offset <= popped.position().consumed() || !continuesPops(caller)) {
+            return false;
+        }
+        finisher.accept(queue, offset);
+        return true;
+    }
+
+    /** Forgets the consumers that have left. */
+    public void sweep() {
+        long nowNanos = clock.monotonicNanos();
+        for (GroupQueue queue : queues.keySet()) {
+            queues.computeIfPresent(queue, (same, pullers) -> {
+                synchronized (pullers) {
+                    int before = pullers.size();
+                    pullers.removeIf(puller -> puller.isGone(nowNanos) && !puller.claims(queue, owners(), nowNanos));
+                    size.addAndGet(pullers.size() - before);
+                    return pullers.isEmpty() ? null : pullers;
+                }
+            });
+        }
+        poppers.sweep();
+    }
+}
