@@ -47,7 +47,10 @@ public final class DeadLetterSelection {
                 filter.from(), filter.to(), Objects.requireNonNull(topic), filter.tag(), filter.key(), filter.cause()));
     }
 
-    /** Only those with a tag. */
+    /**
+     * Only those with a tag. Except in a drop, it may also be {@code "a || b"} or {@code "*"}, as in a subscription, unless a
+     * stored letter has exactly that text as its tag.
+     */
     public DeadLetterSelection withTag(String tag) {
         return with(() -> new LetterFilter(
                 filter.from(), filter.to(), filter.topic(), Objects.requireNonNull(tag), filter.key(), filter.cause()));

@@ -135,11 +135,11 @@ class AccessCommandsTest {
         assertThat(cluster.ok("consume orders -g billing --count 3" + as("billing"))
                         .lines())
                 .containsExactlyInAnyOrder("unsigned", "unsigned", "signed");
-        // A consumer's rights are enough to learn that the group must pop, which cannot start at a time.
+        // A consumer's rights are enough to learn that the group must pop, and to start it at a time.
         admin("group update billing --attribute key.max.inflight=1");
-        assertThat(cluster.run("consume orders -g billing --from 1h --idle 1s" + as("billing"))
-                        .err())
-                .contains("a pop consumer cannot start");
+        cluster.ok("produce orders popped" + as("shop"));
+        assertThat(cluster.ok("consume orders -g billing --from 1h --count 1 -o json" + as("billing")))
+                .contains("popped");
         assertThat(Files.readString(directory.resolve("a/commitlog/00000000000000000000"), StandardCharsets.ISO_8859_1)
                         .contains("ADMIN-SECRET"))
                 .isFalse();

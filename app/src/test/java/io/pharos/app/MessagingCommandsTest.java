@@ -3,6 +3,7 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.client.PharosClient;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +42,50 @@ class MessagingCommandsTest {
         assertThat(cluster.ok("consume Lines --count 1")).isEqualTo("1\n");
         assertThat(cluster.ok("consume Lines --from 1h --count 1")).isEqualTo("1\n");
         assertThat(cluster.ok("consume Lines --from latest --idle 100ms")).isEmpty();
+    }
+
+    @Test
+    void runsInABroadcastContinueAtTheGroupsOffsetsInAllQueues() {
+        cluster.ok("topic create Prices -q 4");
+        cluster.ok("group create caches --attribute pop.broadcast=true");
+        cluster.runOnTerminal("produce Prices --unordered", "1\n2\n3\n4\n5\n6");
+
+        // A member of the group would have to share the queues with this one.
+        try (PharosClient client = PharosClient.builder(cluster.addresses())
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect()) {
+            var unused =
+                    client.consumer("caches").subscribe("Prices").manualCommit().startPolling();
+            TestCluster.Result first = cluster.expect(0, "consume Prices -g caches --count 4 --idle 1m");
+            assertThat(first.err()).contains("add --pop");
+            assertThat((first.out() + cluster.ok("consume Prices -g caches --count 2 --idle 1m")).lines())
+                    .containsExactlyInAnyOrder("1", "2", "3", "4", "5", "6");
+        }
+    }
+
+    @Test
+    void startAtATimeKeepsKeysAndAnOptionOverridesTheMode() {
+        cluster.ok("topic create Updates -q 1");
+        cluster.ok("group create keyed --attribute key.max.inflight=1");
+        cluster.runOnTerminal("produce Updates --key k", "1\n2");
+
+        // A message that was popped and not acknowledged holds its key.
+        try (PharosClient client = PharosClient.builder(cluster.addresses())
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect()) {
+            assertThat(client.consumer("keyed")
+                            .subscribe("Updates")
+                            .startPopping()
+                            .receive(1, Duration.ofHours(1), Duration.ofMinutes(1)))
+                    .hasSize(1);
+            assertThat(cluster.ok("consume Updates -g keyed --from 1h --idle 200ms"))
+                    .isEmpty();
+        }
+        assertThat(cluster.ok("consume Updates -g plain --pop --from 1h --count 2"))
+                .isEqualTo("1\n2\n");
+        cluster.ok("group create pulled --attribute key.max.inflight=1");
+        assertThat(cluster.ok("consume Updates -g pulled --no-pop --count 2")).isEqualTo("1\n2\n");
+        assertThat(cluster.expect(2, "consume Updates --pop").err()).contains("need --group");
     }
 
     @Test

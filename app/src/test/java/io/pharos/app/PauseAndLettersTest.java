@@ -1,6 +1,7 @@
 package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.DeadLetter;
@@ -281,8 +282,44 @@ class PauseAndLettersTest {
 
         assertThat(cluster.fails("dlq resend typed --id E,missing -y")).contains("missing");
         cluster.ok("dlq resend typed --id A,B -y");
-        cluster.ok("dlq resend typed --tag C||D -y --to " + LocalDate.now(ZoneId.systemDefault()));
+        cluster.ok("dlq resend typed --tag C||D -y");
 
         assertThat(retries("typed")).containsExactly("A", "B", "C", "D");
+    }
+
+    @Test
+    void dateSelectsNoLetterOfItsOwnDayAndSaysHowToIncludeThem() {
+        LocalDate today = LocalDate.now(ZoneId.systemDefault());
+        cluster.ok("group create nightly");
+        letter(a, "nightly", "orders", "fresh", "TAGS=t");
+
+        for (String verb : List.of("drop nightly -y", "resend nightly -y", "list nightly", "export nightly")) {
+            TestCluster.Result result = cluster.expect(0, "dlq " + verb + " --to " + today);
+            assertThat(result.out()).doesNotContain("fresh");
+            assertThat(result.err()).contains("to include the day, give --to " + today.plusDays(1));
+        }
+
+        assertThat(cluster.ok("dlq list nightly --to " + today.plusDays(2))).contains("fresh");
+    }
+
+    @Test
+    void dropRefusesAnExpressionThatWouldSelectOtherTags() {
+        cluster.ok("group create exact");
+        letter(a, "exact", "orders", "first", "TAGS=a");
+        letter(b, "exact", "orders", "second", "TAGS=b");
+        DeadLetterSelection letters = admin.groups().deadLetters("exact");
+
+        for (String tags : List.of("a||b", "*")) {
+            assertThat(cluster.expect(2, "dlq drop exact -y --tag " + tags).err())
+                    .contains("one tag at a time");
+            assertThatThrownBy(() -> letters.withTag(tags).planDrop()).hasMessageContaining("one tag at a time");
+            assertThat(letters.withTag(tags).list(10)).hasSize(2);
+        }
+        assertThatThrownBy(() -> letters.withTag(" a").planDrop()).hasMessageContaining("one exact tag");
+        cluster.ok("dlq drop exact -y --tag c||d");
+
+        letter(b, "exact", "orders", "both", "TAGS=a||b");
+        assertThat(cluster.expect(0, "dlq drop exact -y --tag a||b").err()).contains("only that tag is selected");
+        assertThat(cluster.ok("dlq list exact")).contains("first", "second").doesNotContain("both");
     }
 }

@@ -288,7 +288,7 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 .toList();
     }
 
-    private QueueRange range(String topic, int queueId) {
+    public QueueRange range(String topic, int queueId) {
         return new QueueRange(offset(new GetMinOffset(topic, queueId)), offset(new GetMaxOffset(topic, queueId, true)));
     }
 

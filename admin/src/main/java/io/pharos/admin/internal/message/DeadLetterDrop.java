@@ -40,6 +40,7 @@ public final class DeadLetterDrop implements Repair {
         isById = false;
         selection = queue -> queue.pending(filter);
         new DeadLetters(client).requireGroup(group);
+        new TagChoice(client, group).refuseExpression(filter);
         Survey<List<Effect>> matches = Survey.of(client, Scope.ALL, this::find);
         matches.ignoringNameServers().requireComplete();
         if (matches.value().values().stream().anyMatch(effects -> effects.size() > DropDeadLetters.MAX_PER_QUEUE)) {

@@ -56,11 +56,12 @@ public final class DeadLetterResend {
     }
 
     /** Plans to resend the letters that are pending now, at most {@code perSecond} on all brokers together. */
-    public Repair plan(LetterFilter filter, int perSecond) {
+    public Repair plan(LetterFilter given, int perSecond) {
         if (perSecond < 1 || perSecond > UNLIMITED) {
             throw AdminException.invalid("the rate must be from 1 to " + UNLIMITED + " letters per second");
         }
         Survey<List<LetterQueue>> planned = new DeadLetters(client).queues(group);
+        LetterFilter filter = new TagChoice(client, group).resolve(given);
         return new Repair() {
             @Override
             public List<Effect> preview() {
@@ -220,16 +221,17 @@ public final class DeadLetterResend {
 
     /** Resends one dead letter, by unique key or offset id, even if it was resent before. */
     public Outcome one(String id) {
-        return find(new DeadLetters(client).queues(group), id).get();
+        return require(new DeadLetters(client).queues(group), id).get();
     }
 
     /** The same for several, as an operator has pasted them. If one does not exist, none is resent. */
     public List<Outcome> each(List<String> ids) {
         Survey<List<LetterQueue>> all = new DeadLetters(client).queues(group);
-        List<Supplier<Outcome>> resends = TypedIds.split(ids).stream()
+        List<Supplier<Outcome>> resends = ids.stream()
+                .flatMap(text -> split(all, text).stream())
                 .map(TypedIds::normalize)
                 .distinct()
-                .map(id -> find(all, id))
+                .map(id -> require(all, id))
                 .toList();
         if (resends.isEmpty()) {
             throw AdminException.invalid("the id must not be empty");
@@ -237,8 +239,14 @@ public final class DeadLetterResend {
         return resends.stream().map(Supplier::get).toList();
     }
 
+    /** An application may choose an id that has a separator in it, so a text is a list only if no letter has it as its id. */
+    private List<String> split(Survey<List<LetterQueue>> all, String text) {
+        List<String> parts = TypedIds.split(List.of(text.split(",", -1)));
+        return !parts.equals(List.of(text)) && find(all, text).isPresent() ? List.of(text) : parts;
+    }
+
     /** Returns the action that resends a letter. */
-    private Supplier<Outcome> find(Survey<List<LetterQueue>> all, String id) {
+    private Optional<Supplier<Outcome>> find(Survey<List<LetterQueue>> all, String id) {
         // A message that has failed again has several letters, of which the pending one is meant.
         for (boolean onlyPending : List.of(true, false)) {
             for (LetterQueue queue :
@@ -249,12 +257,18 @@ public final class DeadLetterResend {
                         .filter(letter -> TypedIds.of(letter).contains(TypedIds.normalize(id)))
                         .findFirst();
                 if (found.isPresent()) {
-                    return () -> one(queue, found.get());
+                    return Optional.of(() -> one(queue, found.get()));
                 }
             }
         }
-        all.requireComplete();
-        throw AdminException.notFound("dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+        return Optional.empty();
+    }
+
+    private Supplier<Outcome> require(Survey<List<LetterQueue>> all, String id) {
+        return find(all, id).orElseThrow(() -> {
+            all.requireComplete();
+            return AdminException.notFound("dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+        });
     }
 
     private Outcome one(LetterQueue queue, MessageRecord letter) {

@@ -48,9 +48,10 @@ public final class DeadLetters {
     /** The same for those that a filter selects. */
     public Partial<List<StoredMessage>> list(String group, LetterFilter filter, int limit) {
         OldestMessages found = new OldestMessages(limit);
+        LetterFilter resolved = resolve(group, filter);
         return scan(
                         group,
-                        queue -> queue.pending(filter)
+                        queue -> queue.pending(resolved)
                                 .limit(limit)
                                 .forEach(letter -> found.offer(queue.broker(), letter)))
                 .map(searched -> found.list());
@@ -61,9 +62,15 @@ public final class DeadLetters {
         List<LetterQueue> queues = new CopyOnWriteArrayList<>();
         List<Outcome> failures = scan(group, queues::add).failures();
         queues.sort(Comparator.comparing(queue -> queue.broker().name()));
-        queues.forEach(queue -> queue.pending(filter)
+        LetterFilter resolved = resolve(group, filter);
+        queues.forEach(queue -> queue.pending(resolved)
                 .forEach(letter -> sink.accept(StoredMessage.of(queue.broker().name(), letter))));
         return failures;
+    }
+
+    private LetterFilter resolve(String group, LetterFilter filter) {
+        ResourceNames.checkGroup(group);
+        return new TagChoice(client, group).resolve(filter);
     }
 
     private Partial<?> scan(String group, Consumer<LetterQueue> action) {

@@ -7,6 +7,7 @@ import io.pharos.protocol.message.MessageRecord;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param from the earliest time at which it became a dead letter
  * @param to the latest such time
  * @param topic to which its producer sent it
- * @param tag as in a subscription: one tag, several with {@code ||} between them, or {@code *}
+ * @param tag its tag
  * @param key one of its keys, or its ordering key
  * @param cause a part of the failure that Pharos's client has recorded
+ * @param tagIsExpression whether {@code tag} is written as in a subscription: several with {@code ||} between them, or {@code *}
  */
 public record LetterFilter(
         @Nullable Instant from,
@@ -26,7 +28,8 @@ public record LetterFilter(
         @Nullable String topic,
         @Nullable String tag,
         @Nullable String key,
-        @Nullable String cause) {
+        @Nullable String cause,
+        boolean tagIsExpression) {
     public static final LetterFilter ALL = new LetterFilter(null, null, null, null, null, null);
 
     /** Refuses an empty text, such as that of an unset variable, because it must not mean "all". */
@@ -39,8 +42,28 @@ public record LetterFilter(
         }
     }
 
+    /** With an exact tag. */
+    public LetterFilter(
+            @Nullable Instant from,
+            @Nullable Instant to,
+            @Nullable String topic,
+            @Nullable String tag,
+            @Nullable String key,
+            @Nullable String cause) {
+        this(from, to, topic, tag, key, cause, false);
+    }
+
     public boolean isAll() {
         return equals(ALL);
+    }
+
+    /** Whether the tag would select other letters as an expression. */
+    boolean mayHaveTagExpression() {
+        return tag != null && !Subscription.toTags("", tag, 0).tags().equals(Set.of(tag));
+    }
+
+    LetterFilter withTagExpression() {
+        return new LetterFilter(from, to, topic, tag, key, cause, true);
     }
 
     boolean matches(MessageRecord letter) {
@@ -55,9 +78,10 @@ public record LetterFilter(
                         || properties.getOrDefault("PHAROS_FAILURE_CAUSE", "").contains(cause));
     }
 
-    private static boolean hasTag(String expression, String own) {
-        return expression.equals(own)
-                || expression.equals("*")
-                || Subscription.toTags("", expression, 0).tags().contains(own);
+    private boolean hasTag(String wanted, String own) {
+        return tagIsExpression
+                ? wanted.equals("*")
+                        || Subscription.toTags("", wanted, 0).tags().contains(own)
+                : wanted.equals(own);
     }
 }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Durations and points in time on the command line. */
@@ -83,25 +82,6 @@ public final class Times {
         }
         // Brokers give negative timestamps a special meaning.
         return time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
-    }
-
-    /** Converts the inclusive end of a range, for which a date means the end of that day. */
-    public static final class End implements ITypeConverter<Instant> {
-        @Override
-        public Instant convert(String text) {
-            return end(text, Clock.system());
-        }
-    }
-
-    private static Instant end(String text, Clock clock) {
-        Instant time = instant(text, clock);
-        return text.matches("[0-9]{4}-[0-9]{2}-[0-9]{2}")
-                ? LocalDate.parse(text)
-                        .plusDays(1)
-                        .atStartOfDay(ZoneId.systemDefault())
-                        .toInstant()
-                        .minusMillis(1)
-                : time;
     }
 
     private static Duration ago(String text) {

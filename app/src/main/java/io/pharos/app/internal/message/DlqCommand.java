@@ -48,7 +48,7 @@ public final class DlqCommand extends CommandGroup {
             if (group != null) {
                 return output().report(
                                 "messages",
-                                deadLetters.list(group, letters.get(), limit),
+                                deadLetters.list(group, letters.read(output()), limit),
                                 messages -> MessageText.table(output(), messages, limit));
             }
             if (!letters.get().isAll()) {
@@ -72,7 +72,7 @@ public final class DlqCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            List<Outcome> failures = new DeadLetters(admin()).export(group, letters.get(), letter -> {
+            List<Outcome> failures = new DeadLetters(admin()).export(group, letters.read(output()), letter -> {
                 output().json(letter);
                 if (commandLine().getOut().checkError()) {
                     throw AdminException.rejected("the export is incomplete, because its output cannot be written");
@@ -99,7 +99,7 @@ public final class DlqCommand extends CommandGroup {
                 throw usage("give either --id, or any of " + CONDITIONS);
             }
             DeadLetterDrop drop = ids.isEmpty()
-                    ? new DeadLetterDrop(admin(), group, letters.get())
+                    ? new DeadLetterDrop(admin(), group, letters.read(output()))
                     : new DeadLetterDrop(admin(), group, ids);
             return repair(
                     drop,
@@ -113,7 +113,10 @@ public final class DlqCommand extends CommandGroup {
         @Parameters(paramLabel = "GROUP", description = "The consumer group.")
         private String group = "";
 
-        @Option(names = "--id", split = ",", paramLabel = "ID", description = "Resends only this message. Repeatable.")
+        @Option(
+                names = "--id",
+                paramLabel = "ID",
+                description = "Resends only this message, or several: A,B. Repeatable.")
         private List<String> ids = new ArrayList<>();
 
         @Option(
@@ -131,7 +134,7 @@ public final class DlqCommand extends CommandGroup {
         @Override
         protected int run() throws IOException {
             DeadLetterResend resend = new DeadLetterResend(admin(), group, allGroups);
-            LetterFilter filter = letters.get();
+            LetterFilter filter = letters.read(output());
             if (commandLine().getParseResult().hasMatchedOption("--id")) {
                 if (!filter.isAll() || isDryRun()) {
                     throw usage("--id cannot be combined with --dry-run, " + CONDITIONS);

@@ -8,7 +8,6 @@ import io.pharos.admin.internal.message.TimerAdmin;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
-import io.pharos.app.internal.cli.Times;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +52,12 @@ public final class MessageCommand extends CommandGroup {
                 description = "Stored at or after, for example 2026-01-31T08:00:00Z or 15m (ago).")
         private @Nullable Instant from;
 
-        @Option(names = "--to", converter = Times.End.class, paramLabel = "TIME", description = "Stored at or before.")
-        private @Nullable Instant to;
+        @Option(
+                names = "--to",
+                converter = RangeEnd.Converter.class,
+                paramLabel = "TIME",
+                description = "Stored at or before. A date means the end of that day.")
+        private @Nullable RangeEnd to;
 
         @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages. Default: 32.")
         private int limit = 32;
@@ -97,7 +100,11 @@ public final class MessageCommand extends CommandGroup {
             if (id != null) {
                 return finder.byId(topic, id);
             }
-            MessageFinder.TimeRange range = MessageFinder.TimeRange.of(from, to);
+            if (to != null && to.day() != null) {
+                output().notice("--to " + to.day() + " includes that day; to end at its start, give --to " + to.day()
+                        + "T00:00");
+            }
+            MessageFinder.TimeRange range = MessageFinder.TimeRange.of(from, to == null ? null : to.includingDay());
             if (scans()) {
                 return new MessageScan(admin(), topic, range, new MessageFilter(tag, key, property, text), backward)
                         .find(limit);

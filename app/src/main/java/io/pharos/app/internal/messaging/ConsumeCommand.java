@@ -19,7 +19,6 @@ import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.options.Conflict;
 import io.pharos.protocol.internal.refusal.KnownRemarks;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +50,6 @@ public final class ConsumeCommand extends MessagingCommand {
     private static final Set<Integer> TEMPORARY =
             Set.of(ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.SLAVE_NOT_AVAILABLE);
 
-    /** The remark of a broker or topic that is not readable for now, as during a migration. It has a denial's code. */
     @Parameters(paramLabel = "TOPIC", description = "The topic to read.")
     private String topic = "";
 
@@ -64,9 +62,9 @@ public final class ConsumeCommand extends MessagingCommand {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest|TIME",
-            converter = StartPositionConverter.class,
+            converter = Start.Converter.class,
             description = "Where to start, unless the group has an offset. Default: earliest.")
-    private StartPosition from = StartPosition.EARLIEST;
+    private Start from = Start.EARLIEST;
 
     @Option(
             names = "--tag",
@@ -92,6 +90,13 @@ public final class ConsumeCommand extends MessagingCommand {
 
     @Option(names = "--idle", paramLabel = "DURATION", description = "Exits when no message arrives for this long.")
     private @Nullable Duration idle;
+
+    @Option(
+            names = "--pop",
+            negatable = true,
+            description =
+                    "Pops and acknowledges; --no-pop pulls and commits. Default: as the group's settings need it.")
+    private @Nullable Boolean pop;
 
     private boolean corrupt;
 
@@ -121,41 +126,75 @@ public final class ConsumeCommand extends MessagingCommand {
         if (sql != null && !tags.equals("*")) {
             throw usage("--tag and --sql exclude each other; add TAGS = '...' to the filter");
         }
+        if (pop != null && (group == null || !lite.isEmpty())) {
+            throw usage("--pop and --no-pop need --group, and exclude --lite");
+        }
         if (!lite.isEmpty()) {
             return receiveLite(client);
         }
         ConsumerBuilder builder = consumer(client, group);
-        (sql == null ? builder.subscribe(topic, tags) : builder.subscribeWhere(topic, sql)).startFrom(from);
-        if (group != null && needsPop(client, group)) {
-            PopConsumer consumer = builder.startPopping();
-            consumer.checkFilters();
-            return receive((max, wait) -> consumer.receive(max, INVISIBLE_TIME, wait), consumer::ack);
+        (sql == null ? builder.subscribe(topic, tags) : builder.subscribeWhere(topic, sql)).startFrom(from.position());
+        return group == null ? pull(builder) : readInGroup(client, group, builder);
+    }
+
+    private int readInGroup(PharosClient client, String name, ConsumerBuilder builder) throws InterruptedException {
+        // The request about the group may create it, which a misspelled topic must not.
+        List<MessageQueue> queues = client.queues(topic);
+        GroupOffsets offsets = new GroupOffsets(this::admin, name);
+        ReadMode mode = queues.isEmpty() ? defaultMode() : chooseMode(client, name, queues, offsets);
+        if (mode == ReadMode.PULL) {
+            return pull(builder);
         }
-        return poll(builder.manualCommit().startPolling());
+        if (mode == ReadMode.PULL_ALL) {
+            PollConsumer consumer = builder.unregistered().manualCommit().startPolling();
+            BroadcastReader reader = new BroadcastReader(consumer, offsets, from);
+            return poll(consumer, reader::poll, reader::commit);
+        }
+        // A pop cannot name a time, but it starts at the group's offsets.
+        boolean startsAtTime = from.time() != null;
+        PopConsumer consumer = builder.startFrom(startsAtTime ? StartPosition.EARLIEST : from.position())
+                .startPopping();
+        consumer.checkFilters();
+        if (startsAtTime) {
+            // This creates a missing group, which a commit does not.
+            consumer.checkFetching();
+            queues.forEach(queue -> offsets.initialize(queue, from));
+        }
+        return receive((max, wait) -> consumer.receive(max, INVISIBLE_TIME, wait), consumer::ack);
     }
 
     /** Without a master, only a pull can read. */
-    private boolean needsPop(PharosClient client, String name) {
-        // The request about the group may create it, which a misspelled topic must not.
-        if (client.queues(topic).isEmpty()) {
-            return false;
-        }
+    private ReadMode chooseMode(PharosClient client, String name, List<MessageQueue> queues, GroupOffsets offsets) {
         try {
             return client.groupSettings(name, List.of(topic))
-                    .filter(Conflict::needsPop)
-                    .isPresent();
+                    .map(settings -> new ReadMode.Choice(
+                                    settings, queues, offsets, from, pop, idle != null, output()::notice)
+                            .mode())
+                    .orElseGet(this::defaultMode);
         } catch (UnavailableException noMaster) {
-            output().notice("pulling, because the group's settings were not read: " + noMaster.getMessage());
-            return false;
+            if (pop == null) {
+                output().notice("pulling, because the group's settings were not read: " + noMaster.getMessage());
+            }
+            return defaultMode();
         }
     }
 
-    private int poll(PollConsumer consumer) {
+    private ReadMode defaultMode() {
+        return Boolean.TRUE.equals(pop) ? ReadMode.POP : ReadMode.PULL;
+    }
+
+    private int pull(ConsumerBuilder builder) {
+        PollConsumer consumer = builder.manualCommit().startPolling();
+        return poll(consumer, consumer::poll, consumer::commit);
+    }
+
+    private int poll(
+            PollConsumer consumer, BiFunction<Duration, Integer, List<ReceivedMessage>> next, Runnable commit) {
         long remaining = count;
         boolean retrying = false;
         while (remaining > 0) {
             List<ReceivedMessage> messages =
-                    consumer.poll(idle == null ? Duration.ofSeconds(1) : idle, (int) Math.min(remaining, MAX_POLL));
+                    next.apply(idle == null ? Duration.ofSeconds(1) : idle, (int) Math.min(remaining, MAX_POLL));
             messages.forEach(this::print);
             if (commandLine().getOut().checkError()) {
                 return group == null ? DONE : fail("standard output is closed; the last messages were not committed");
@@ -172,19 +211,19 @@ public final class ConsumeCommand extends MessagingCommand {
                 break;
             }
             // Ctrl-C may come at any time, so each printed batch is committed at once.
-            Optional<PharosException> problem = tryCommit(consumer).or(() -> unread);
+            Optional<PharosException> problem = tryCommit(commit).or(() -> unread);
             if (problem.isPresent() && !retrying) {
                 output().notice("retrying: " + problem.get().getMessage());
             }
             retrying = problem.isPresent();
             remaining -= messages.size();
         }
-        consumer.commit();
+        commit.run();
         return corrupt ? FAILED : DONE;
     }
 
     private int receiveLite(PharosClient client) throws InterruptedException {
-        if (group == null || sql != null || !tags.equals("*") || from != StartPosition.EARLIEST) {
+        if (group == null || sql != null || !tags.equals("*") || !from.equals(Start.EARLIEST)) {
             throw usage(
                     "--lite needs --group, and excludes --tag, --sql and --from; 'pharos lite reset' moves the group");
         }
@@ -236,9 +275,9 @@ public final class ConsumeCommand extends MessagingCommand {
                                 && !KnownRemarks.isClosedForReads(refusal.getMessage()));
     }
 
-    private static Optional<PharosException> tryCommit(PollConsumer consumer) {
+    private static Optional<PharosException> tryCommit(Runnable commit) {
         try {
-            consumer.commit();
+            commit.run();
             return Optional.empty();
         } catch (BrokerException | UnavailableException failure) {
             return Optional.of(failure);

@@ -2,7 +2,6 @@ package io.pharos.app.internal.messaging;
 
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PollConsumer;
-import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.CorruptMessageException;
 import io.pharos.client.message.ReceivedMessage;
 import java.time.Duration;
@@ -24,14 +23,16 @@ final class PerfConsumeCommand extends LoadCommand {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest|TIME",
-            converter = StartPositionConverter.class,
+            converter = Start.Converter.class,
             description = "Where to start, unless the group has an offset. Default: earliest.")
-    private StartPosition from = StartPosition.EARLIEST;
+    private Start from = Start.EARLIEST;
 
     @Override
     void load(PharosClient client) {
-        PollConsumer consumer =
-                consumer(client, group).subscribe(topic()).startFrom(from).startPolling();
+        PollConsumer consumer = consumer(client, group)
+                .subscribe(topic())
+                .startFrom(from.position())
+                .startPolling();
         begin();
         long received = 0;
         while (remainingNanos() > 0) {
