@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Member {
     private static final int MAX_TOPICS = 3;
 
+    private final Session session;
     private final Connection connection;
     private final String clientId;
     private final @Nullable Language language;
@@ -45,6 +46,7 @@ public final class Member {
      */
     Member(Session session, Membership membership, boolean complete, int fingerprint, long subscribedMillis) {
         this.subscribedMillis = subscribedMillis;
+        this.session = session;
         connection = session.connection;
         clientId = session.clientId;
         language = session.language;
@@ -137,6 +139,11 @@ public final class Member {
     /** Since when it has had its present subscriptions, in milliseconds since 1970. Not part of the public API. */
     public long subscribedMillis() {
         return subscribedMillis;
+    }
+
+    /** See {@link RebalanceNotifier}. */
+    boolean pausesBetweenRebalances() {
+        return session.isApacheJava5();
     }
 
     int fingerprint() {

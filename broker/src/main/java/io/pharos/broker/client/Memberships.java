@@ -127,9 +127,10 @@ final class Memberships {
         }
         if (group.named(session.clientId) == null) {
             boolean takesQueues = !group.isEmpty() && isNotified(name, member);
+            boolean ownersPause = group.members().stream().anyMatch(Member::pausesBetweenRebalances);
             effects.add(
                     takesQueues
-                            ? () -> notifier.joined(name, session.connection.id())
+                            ? () -> notifier.joined(name, session.connection.id(), ownersPause)
                             : () -> notifier.changed(name, false));
         } else if (isNotified(name, member)) {
             // Only the client that reconnects is notified, because notifications on its old connection were lost.

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * than the window, and such notifications are at least a window apart.
  *
  * <p>In any group, a newcomer gets the member list only after the notification of its join, so that the former owners of its
- * queues have stored their offsets when it asks for them.
+ * queues have stored their offsets when it asks for them. Apache RocketMQ's Java clients 5.x pause for a second after each
+ * rebalance, so among them a newcomer waits a second longer. Such a newcomer begins with that pause in any case.
  */
 final class RebalanceNotifier {
     /** The most members of a small group. */
@@ -41,6 +42,9 @@ final class RebalanceNotifier {
 
     /** The time that the former owners get is the window divided by this number. */
     private static final int HEAD_START_DIVISOR = 2;
+
+    /** Source: {@code rocketmq.client.rebalance.minInterval} in Apache RocketMQ's {@code RebalanceService}. */
+    private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final CompletableFuture<Boolean> NOW = CompletableFuture.completedFuture(true);
 
@@ -101,6 +105,9 @@ final class RebalanceNotifier {
         /** The members whose joins the pending notification announces. */
         private final List<Newcomer> unannounced = new ArrayList<>();
 
+        /** Whether one of those takes queues from clients that pause between rebalances. */
+        private boolean hasPausingOwners;
+
         private long dueNanos;
         private Scheduler.Cancellation timer = () -> {};
 
@@ -116,20 +123,25 @@ final class RebalanceNotifier {
      * @param isLeave whether a member has left
      */
     void changed(String group, boolean isLeave) {
-        changed(group, isLeave, null);
+        changed(group, isLeave, null, false);
     }
 
-    /** Reports that a member has joined a group whose queues other members have. */
-    void joined(String group, long connectionId) {
-        changed(group, false, new Newcomer(group, connectionId));
+    /**
+     * Reports that a member has joined a group whose queues other members have.
+     *
+     * @param ownersPause whether any of those pauses between rebalances
+     */
+    void joined(String group, long connectionId, boolean ownersPause) {
+        changed(group, false, new Newcomer(group, connectionId), ownersPause);
     }
 
-    private void changed(String group, boolean isLeave, @Nullable Newcomer newcomer) {
+    private void changed(String group, boolean isLeave, @Nullable Newcomer newcomer, boolean ownersPause) {
         synchronized (groups) {
             long now = clock.monotonicNanos();
             GroupState state = groups.computeIfAbsent(group, name -> new GroupState(now - windowNanos, now));
             if (newcomer != null && newcomers.putIfAbsent(newcomer, new CompletableFuture<>()) == null) {
                 state.unannounced.add(newcomer);
+                state.hasPausingOwners |= ownersPause;
             }
             if (sizeOf.applyAsInt(group) <= SMALL_GROUP) {
                 // These notifications must not add up to a delay for the time when the group is large.
@@ -178,8 +190,10 @@ final class RebalanceNotifier {
         if (!state.unannounced.isEmpty()) {
             List<Newcomer> announced = List.copyOf(state.unannounced);
             state.unannounced.clear();
-            Scheduler.Cancellation unused =
-                    scheduler.schedule(Duration.ofNanos(windowNanos / HEAD_START_DIVISOR), () -> admit(announced));
+            long pause = state.hasPausingOwners ? PAUSE_NANOS : 0;
+            state.hasPausingOwners = false;
+            Scheduler.Cancellation unused = scheduler.schedule(
+                    Duration.ofNanos(pause + windowNanos / HEAD_START_DIVISOR), () -> admit(announced));
         }
         state.isPending = false;
         state.isLeavePending = false;

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class Session {
     private static final String INNER_PRODUCER = "CLIENT_INNER_PRODUCER";
 
+    /** The ordinal of Apache RocketMQ 5.0.0. */
+    private static final int VERSION_5 = 413;
+
     final Connection connection;
     final String clientId;
     final @Nullable Language language;
@@ -92,6 +95,11 @@ final class Session {
      */
     boolean produces() {
         return producers.stream().anyMatch(group -> !group.equals(INNER_PRODUCER));
+    }
+
+    /** Pharos's client reports the same language and version, and has no inner producer. */
+    boolean isApacheJava5() {
+        return language == Language.JAVA && version >= VERSION_5 && producers.contains(INNER_PRODUCER);
     }
 
     /** Whether a heartbeat changes nothing. */
