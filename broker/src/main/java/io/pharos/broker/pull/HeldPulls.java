@@ -134,9 +134,10 @@ final class HeldPulls {
         private final PullMessage request;
         private final Caller caller;
         private final Connection connection;
-        private final TagSelection tags;
         private final long deadlineNanos;
         private final CompletableFuture<Reply> response = new CompletableFuture<>();
+
+        private volatile TagSelection tags;
 
         /** The first offset that it has not been offered. It advances over messages that the filter rejects. */
         private volatile long offset;
@@ -326,6 +327,8 @@ final class HeldPulls {
         void afterReset() {
             // The messages that it has passed may be those that a lane has handed back.
             offset = request.queueOffset();
+            // A reset also repeats what pops have finished.
+            tags = tags.skipping(null);
             if (!endsWithoutQueue() && (!isResetPending() || !isRedirectedBy(positions::decideAgain))) {
                 wake();
             }

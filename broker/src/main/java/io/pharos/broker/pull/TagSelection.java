@@ -93,9 +93,11 @@ public final class TagSelection implements TagFilter {
         return codes == null || wanted.isSql() ? this : new TagSelection(codes, wanted, missed, null, skipped);
     }
 
-    /** The same selection without some offsets of its queue. */
+    /** The same selection without some offsets of its queue, or with all of them for null. */
     TagSelection skipping(@Nullable LongPredicate offsets) {
-        return offsets == null ? this : new TagSelection(codes, others, onSkipped, sqlByTopic, offsets);
+        return offsets == null && skipped == null
+                ? this
+                : new TagSelection(codes, others, onSkipped, sqlByTopic, offsets);
     }
 
     @Nullable

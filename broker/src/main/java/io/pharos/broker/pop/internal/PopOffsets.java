@@ -213,6 +213,10 @@ final class PopOffsets {
 
     /** Discards a queue's receipts, and continues at an offset. */
     CompletableFuture<Void> moveTo(GroupQueue queue, long offset) {
+        PopQueue known = state.find(queue);
+        if (known != null) {
+            known.markSuperseded();
+        }
         suspendPublishing(queue, offset);
         return log.commit(new PopChange.Seek(queue, offset))
                 .whenComplete((applied, failure) -> resumePublishing(queue))
@@ -247,6 +251,7 @@ final class PopOffsets {
     boolean isCurrent(GroupQueue queue, PopQueue known) {
         try {
             return !isOutdated(queue, known)
+                    && !known.isSuperseded()
                     && !isMoving(queue)
                     && known.position().cursor() <= store.maxOffset(queue.topic(), queue.queueId());
         } catch (IOException unreadable) {
@@ -355,6 +360,11 @@ final class PopOffsets {
         return state.of(key).entrySet().stream()
                 .anyMatch(queue -> committed(key.queue(queue.getKey()))
                         > queue.getValue().position().cursor());
+    }
+
+    /** A pull has skipped finished messages. They count as delivered, because a reset ignores commits after a gap. */
+    void skipped(GroupQueue queue, long from, long to) {
+        offsets.pulled(queue.group(), queue.topic(), queue.queueId(), from, to);
     }
 
     /** -1 for none. */

@@ -46,6 +46,9 @@ final class PopQueue {
 
     private @Nullable Long usedNanos;
 
+    /** Whether a client has moved the group. This state remains if the log refuses the move. Not stored. */
+    private volatile boolean isSuperseded;
+
     /** Messages whose dead letter was refused, and which go to a consumer once more. Not stored. */
     private final Set<Long> refusedDeadLetters = new HashSet<>();
 
@@ -318,6 +321,14 @@ final class PopQueue {
     /** Notes who has received the messages of a pop. */
     synchronized void delivered(List<Popped.Delivery> messages, long popTime, int holder) {
         messages.forEach(message -> leases.setHolder(message.record().queueOffset(), popTime, holder));
+    }
+
+    void markSuperseded() {
+        isSuperseded = true;
+    }
+
+    boolean isSuperseded() {
+        return isSuperseded;
     }
 
     synchronized void setPoppedInOrder(boolean ordered) {

@@ -305,7 +305,8 @@ public final class QueueHandover implements Handover {
             long target = offset;
             if (popped != null && !puller.isReplaying()) {
                 // A reset may have moved the group back while the consumer waited.
-                target = popped.nextUnfinished(puller.state() == Puller.State.RETURNING ? 0 : offset);
+                boolean hasWaited = puller.state() == Puller.State.RETURNING;
+                target = popped.nextUnfinished(hasWaited ? Math.max(0, offsets.committed(entry.queue)) : offset);
             }
             // An application may keep to its own offset, so it is redirected once.
             if (target == offset || caller.client() == Caller.Client.APPLICATION) {
@@ -315,9 +316,11 @@ public final class QueueHandover implements Handover {
                 return null;
             }
             puller.redirected(target);
-            return target > offset
-                    ? new Redirect(target, Redirect.Reason.CONSUMED_MEANWHILE, false)
-                    : new Redirect(target, Redirect.Reason.OFFSET_RESET, true);
+            if (target < offset) {
+                return new Redirect(target, Redirect.Reason.OFFSET_RESET, true);
+            }
+            offsets.skipped(entry.queue, offset, target);
+            return new Redirect(target, Redirect.Reason.CONSUMED_MEANWHILE, false);
         }
     }
 

@@ -60,6 +60,7 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     private final PopWorld pops;
     private final QueueLocks locks;
     private final Clients clients;
+    private final Pulling pulling;
     private final Dispatcher dispatcher;
     private final List<Consumer> consumers = new ArrayList<>();
 
@@ -80,7 +81,7 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
         StuckQueues stuck = new StuckQueues(
                 clients, 100, Duration.ZERO, new StuckQueues.Rules(topic -> 0, (group, topic) -> null), pops.clock);
         PullSettings settings = new PullSettings(true, 1_000, true, 100);
-        Pulling pulling = new Pulling(
+        pulling = new Pulling(
                 pops.store,
                 new PullRules("b", () -> true, topic -> CONFIG, this, settings),
                 new PulledOffsets(pops.offsets, clients, stuck, limiter, group -> true),
@@ -109,6 +110,13 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     long groupOffset() {
         pops.service.publishOffsets();
         return pops.offsets.find(GROUP, TOPIC, 0).orElse(0);
+    }
+
+    /** Resets the first queue, as an operator does. */
+    void reset(long offset) {
+        pops.offsets.reset(GROUP, TOPIC, 0, offset);
+        pulling.reset(GROUP, TOPIC, Set.of(0));
+        pops.settle();
     }
 
     /** Lets time pass in which all clients stay responsive. */
@@ -225,6 +233,11 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     @Override
     public void offsetCommitted(String group, String topic, int queueId, long offset) {
         pops.service.offsetCommitted(new GroupQueue(group, topic, queueId), offset);
+    }
+
+    @Override
+    public void restartAt(String group, String topic, int queueId, long offset) {
+        pops.service.restartAt(new GroupQueue(group, topic, queueId), offset);
     }
 
     @Override

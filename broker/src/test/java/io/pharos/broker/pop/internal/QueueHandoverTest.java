@@ -7,17 +7,21 @@ import static io.pharos.broker.pop.internal.PullWorld.LITE_PULL;
 import static io.pharos.broker.pop.internal.PullWorld.PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.MessagingFixture;
 import io.pharos.broker.client.FakeConnection;
 import io.pharos.broker.pop.internal.PullWorld.Consumer;
 import io.pharos.broker.position.internal.CommitResult;
+import io.pharos.broker.queue.internal.PausedGroups;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -279,6 +283,68 @@ class QueueHandoverTest {
         newcomer.commit(3);
 
         assertThat(newcomer.pull(32)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void resetToTheOffsetOfALongPollRepeatsWhatPopsHaveFinished() {
+        send("abc");
+        ack(pop(32, 0).join(), 1L, 2L);
+        pulls.pass(11);
+        AtomicBoolean isPaused = new AtomicBoolean(true);
+        world.polls.pausedPoint().add((PausedGroups) group -> isPaused.get());
+        CompletableFuture<Reply> poll = pulls.join(PUSH).poll(32, LONG_POLL_MILLIS);
+
+        pulls.reset(0);
+        isPaused.set(false);
+        pulls.pass(1);
+
+        assertThat(MessagingFixture.records(poll.getNow(Reply.OK).body()))
+                .extracting(MessageRecord::queueOffset)
+                .containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void commitsCountAfterAResetThatPopsHavePartlyRepeated() {
+        useKeys();
+        send("aaabcd");
+        pulls.reset(0);
+        ack(pop(32, 0).join(), 3L, 4L, 5L);
+        popper.close();
+        send("e");
+        pulls.pass(11);
+
+        Consumer rollback = pulls.join(PUSH);
+        assertThat(rollback.pull(3)).containsExactly(0L, 1L, 2L);
+        assertThat(rollback.pull(3)).containsExactly(6L);
+
+        assertThat(rollback.commit(7)).isEqualTo(CommitResult.STORED);
+    }
+
+    @Test
+    void consumerThatHasWaitedIsNotMovedBelowTheOffsetOfItsGroup() {
+        send("abc");
+        pop(32, 0).join();
+        // As a commit whose acknowledgements the log has refused.
+        world.offsets.commit(GROUP, TOPIC, 0, 2);
+        Consumer waiting = pulls.join(PUSH);
+        assertThat(waiting.pull(32)).isEmpty();
+        pulls.pass(11);
+
+        assertThat(waiting.poll(32, 0).join().code()).isEqualTo(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void pullsFollowAResetAlthoughTheLogRefusesToMoveThePopState() {
+        send("abc");
+        popAndAck();
+        pulls.pass(11);
+        pulls.reset(0);
+        Consumer consumer = pulls.join(PUSH);
+        assertThat(consumer.poll(1, 0).join().code()).isEqualTo(ResponseCode.SUCCESS);
+        world.failCommit(false);
+        consumer.offset = 1;
+
+        assertThat(consumer.pull(32)).containsExactly(1L, 2L);
     }
 
     @Test
