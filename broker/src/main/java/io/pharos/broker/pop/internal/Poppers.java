@@ -65,6 +65,11 @@ final class Poppers {
                     && holder.isConnected();
         }
 
+        /** Its connection is another broker's, and stays open when it has gone. */
+        boolean isForwardedAndSilent(long nowMillis) {
+            return holder != null && holder.kind() == Holder.Kind.FORWARDED && !mayBeWorking(nowMillis, 0);
+        }
+
         /** A longer invisible time than that of its pops, without a renewal, is taken for the delay of a retry. */
         boolean mayBeWorking(long nowMillis, long renewedMillis) {
             if (lostMillis == null && holder != null && !holder.isConnected()) {
@@ -194,10 +199,13 @@ final class Poppers {
             topics.computeIfPresent(key, (same, topic) -> {
                 synchronized (topic) {
                     int before = topic.poppers.size();
+                    // The renewals of a running group would keep each of its past consumers.
+                    boolean isRunning = topic.poppers.values().stream().anyMatch(popper -> popper.isPopping(nowMillis));
                     topic.poppers
                             .values()
-                            .removeIf(popper -> !popper.mayBeWorking(nowMillis, topic.renewedMillis)
-                                    && !popper.isPopping(nowMillis));
+                            .removeIf(popper -> !popper.isPopping(nowMillis)
+                                    && (!popper.mayBeWorking(nowMillis, topic.renewedMillis)
+                                            || (isRunning && popper.isForwardedAndSilent(nowMillis))));
                     size.addAndGet(topic.poppers.size() - before);
                     return topic.poppers.isEmpty() ? null : topic;
                 }

@@ -68,7 +68,12 @@ public final class QueueHandover implements Handover {
         this.clock = clock;
         logLimiter = new LogLimiter(clock, "handovers", Duration.ofSeconds(10), 20);
         poppers = new Poppers(clock, () -> memory.hasRoomFor(1));
-        this.memory = memory.countBy(() -> (long) size.get() + poppers.size());
+        this.memory = memory.countBy(this::size);
+    }
+
+    /** The number of pullers and poppers that it remembers. */
+    long size() {
+        return (long) size.get() + poppers.size();
     }
 
     /** The broker has become the master. The holders of its leases may still be working. */
@@ -212,8 +217,9 @@ public final class QueueHandover implements Handover {
         if (entry == null) {
             return true;
         }
-        // Before its heartbeat, a consumer is one that has reconnected, and its offset may be old.
-        boolean maySeek = caller.kind() != Caller.Kind.PUSH && (known != null || caller.clientId() != null);
+        // Before its heartbeat, only a lite pull shows that it is not from a push consumer, whose offset may be old.
+        boolean maySeek = caller.kind() == Caller.Kind.LITE_PULL
+                || (caller.kind() != Caller.Kind.PUSH && (known != null || caller.clientId() != null));
         long offset = pull.queueOffset();
         boolean isBelowGroup = maySeek && offset < offsets.committed(entry.queue);
         synchronized (entry.all) {

@@ -57,6 +57,8 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     private static final TopicConfig CONFIG =
             new TopicConfig(TOPIC, PopWorld.QUEUES, PopWorld.QUEUES, 6, 0, false, "SINGLE_TAG", Map.of());
 
+    boolean hasJustRestarted;
+
     private final PopWorld pops;
     private final QueueLocks locks;
     private final Clients clients;
@@ -218,6 +220,11 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     @Override
     public boolean isMember(String group, long connectionId) {
         return clients.member(group, connectionId) != null;
+    }
+
+    @Override
+    public boolean isReconnecting(String group) {
+        return hasJustRestarted;
     }
 
     @Override

@@ -359,6 +359,33 @@ class QueueHandoverTest {
     }
 
     @Test
+    void replayGoesOnAfterARestartBeforeItsHeartbeat() {
+        send("abc");
+        popAndAck();
+        pulls.pass(11);
+        pulls.hasJustRestarted = true;
+        Consumer replaying = pulls.connect();
+        replaying.isLitePull = true;
+        replaying.offset = 1;
+
+        assertThat(replaying.pull(32)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void renewalsOfARunningGroupKeepNoPastConsumerOfAnotherBroker() {
+        send("a");
+        long popTime = pop(32, 0).join().popTime();
+        for (int restart = 0; restart < 20; restart++) {
+            world.pop(new Holder("pod-" + restart, Holder.Kind.FORWARDED, popper), 0, 32, 0)
+                    .join();
+            var unused = world.service.changeInvisibleTime(QUEUE, 0, popTime, 10_000, false);
+            pulls.pass(6);
+        }
+
+        assertThat(world.service.handover().size()).isLessThan(5);
+    }
+
+    @Test
     void memberThatChangesItsRequestModeDoesNotWaitForItself() {
         Consumer member = pulls.join(PUSH);
         popper = member.connection;
