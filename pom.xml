@@ -226,6 +226,14 @@
         <artifactId>pharos-broker</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- The cluster builder. A build with maven.test.skip has no such jar, so a module names it in a profile. -->
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-broker</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-client</artifactId>

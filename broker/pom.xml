@@ -123,6 +123,24 @@
           <excludeGeneratedSources>true</excludeGeneratedSources>
         </configuration>
       </plugin>
+      <!-- The cluster builder, for the tests of other modules. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/pharos/testcluster/**</include>
+                <include>io/pharos/broker/BrokerProbe.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -86,6 +86,21 @@
   </dependencies>
 
   <profiles>
+    <profile>
+      <id>test-cluster</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.pharos</groupId>
+          <artifactId>pharos-broker</artifactId>
+          <type>test-jar</type>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Maven resolves test dependencies even if tests are skipped. The launcher's build must not download this large one. -->
     <profile>
       <id>browser-tests</id>

@@ -37,6 +37,7 @@ class ArchitectureTest {
     static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/pharos/suite/"))
+            .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.pharos");
 
     @Test

@@ -1,0 +1,50 @@
+package io.pharos.broker;
+
+import io.pharos.broker.registration.internal.feature.RegistrationFeature;
+import io.pharos.broker.replica.internal.feature.ReplicationFeature;
+import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads a broker's state without a request, so it needs no credential, certificate or working network. */
+public record BrokerProbe(Broker broker) {
+    public boolean isMaster() {
+        return replication().master();
+    }
+
+    /** 0 for a master with a fixed role, and before a controller has assigned an id. */
+    public long replicaId() {
+        return replication().id();
+    }
+
+    public long inSyncSlaves() {
+        return replication().inSyncSlaves();
+    }
+
+    /** Why the broker does not do its job in its group. */
+    public Optional<String> replicationProblem() {
+        return Optional.ofNullable(storage().state().problem())
+                .or(() -> Optional.ofNullable(replication().problem()));
+    }
+
+    public long logEnd() {
+        return storage().store().logEnd();
+    }
+
+    /** The addresses of the name servers that have accepted its registration. */
+    public List<String> registeredWith() {
+        return broker.features()
+                .feature(RegistrationFeature.class)
+                .nameServers()
+                .registeredWith();
+    }
+
+    private ReplicationStatus replication() {
+        return broker.features().feature(ReplicationFeature.class).status();
+    }
+
+    private StorageFeature storage() {
+        return broker.features().feature(StorageFeature.class);
+    }
+}
