@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A broker whose background work a test can bring to an end, so that it need not wait for it. */
 @NullMarked
-public final class SettlingBroker implements AutoCloseable {
+public final class SettlingBroker {
     private static final long TIMEOUT_SECONDS = 120;
 
     private final BrokerThreads threads;
@@ -30,6 +30,10 @@ public final class SettlingBroker implements AutoCloseable {
         threads = BrokerThreads.start(config, clock);
         broker = Broker.start(config, threads, List.of());
         storage = broker.features().feature(StorageFeature.class);
+    }
+
+    public Broker broker() {
+        return broker;
     }
 
     public boolean isMaster() {
@@ -98,10 +102,5 @@ public final class SettlingBroker implements AutoCloseable {
 
     private static void join(CompletableFuture<Void> future) {
         future.copy().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-    }
-
-    @Override
-    public void close() {
-        broker.close();
     }
 }

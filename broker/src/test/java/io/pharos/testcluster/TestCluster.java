@@ -50,6 +50,21 @@ public final class TestCluster implements AutoCloseable {
         return new ClusterBuilder(backend);
     }
 
+    /** A local broker outside any cluster, with this store. It does not run yet. */
+    public static BrokerNode loneBroker(Path directory, String... settings) {
+        BrokerNode node = local(directory).nameServers(0).build().addBroker("b", "storePathRootDir=" + directory);
+        node.set(settings);
+        return node;
+    }
+
+    /** A local name server outside any cluster, with this data directory. It does not run yet. */
+    public static NameServerNode loneNameServer(Path directory, String... settings) {
+        NameServerNode node = local(directory).build().nameServer(1);
+        node.set("dataDir=" + directory);
+        node.set(settings);
+        return node;
+    }
+
     /** A cluster without regions has one, whose name is empty. */
     public List<String> regions() {
         return layout.regions();

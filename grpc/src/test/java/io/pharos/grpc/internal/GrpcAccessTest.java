@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.pharos.testcluster.TestCluster;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
@@ -90,16 +91,7 @@ class GrpcAccessTest {
 
     @BeforeEach
     void start() throws Exception {
-        Map<String, String> flags = Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                "0",
-                "metricsPort",
-                "-1",
-                "dataDir",
-                directory.resolve("names").toString());
-        names = NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system());
+        names = TestCluster.loneNameServer(directory.resolve("names")).start();
         rig = broker("b");
         asRoot(
                 rig,

@@ -13,6 +13,9 @@ import static io.pharos.grpc.internal.GrpcRig.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
 import apache.rocketmq.v2.AckMessageResponse;
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.ClientType;
@@ -381,29 +384,13 @@ class GrpcApiTest {
 
     @Test
     void aSlaveAsAccessPointRoutesToItsMaster() throws Exception {
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                Integer.toString(TestPorts.reserve()),
-                "metricsPort",
-                "-1",
-                "dataDir",
-                directory.resolve("names").toString()));
-        try (NameServer names =
-                NameServer.start(NameServerConfig.reader().flags(flags).build(), clock)) {
-            start("namesrvAddr", names.address(), "brokerIP1", "127.0.0.1");
-            flags.remove("dataDir");
-            flags.putAll(Map.of(
-                    "listenPort", Integer.toString(TestPorts.reserve()),
-                    "namesrvAddr", names.address(),
-                    "brokerIP1", "127.0.0.1",
-                    "brokerName", "b",
-                    "brokerId", "1",
-                    "brokerRole", "SLAVE",
-                    "mappedFileSizeCommitLog", "33554432",
-                    "storePathRootDir", directory.resolve("slave").toString()));
-            try (Broker slave = Broker.start(BrokerConfig.reader().flags(flags).build(), clock)) {
+        NameServerNode nameServer = TestCluster.loneNameServer(directory.resolve("names"));
+        nameServer.setClock(clock);
+        try (NameServer names = nameServer.start()) {
+            start("namesrvAddr", names.address());
+            BrokerNode replica = TestCluster.loneBroker(directory.resolve("slave"), "namesrvAddr=" + names.address());
+            replica.setClock(clock);
+            try (Broker slave = replica.launch("brokerId=1", "brokerRole=SLAVE", "mappedFileSizeCommitLog=33554432")) {
                 GrpcPort.open(slave.core(), 0);
                 int port = slave.core().grpcEndpoint("").port();
                 Channel channel = rig.connect(

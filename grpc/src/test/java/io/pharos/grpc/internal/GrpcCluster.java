@@ -3,6 +3,8 @@ package io.pharos.grpc.internal;
 import static io.pharos.grpc.internal.GrpcRig.TOPIC;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.nameserver.NameServer;
@@ -23,20 +25,11 @@ final class GrpcCluster implements AutoCloseable {
     final List<GrpcRig> rigs = new ArrayList<>();
     final NameServer names;
 
-    private final Path directory;
+    private final TestCluster servers;
 
     GrpcCluster(Path directory) throws Exception {
-        this.directory = directory;
-        Map<String, String> flags = Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                Integer.toString(TestPorts.reserve()),
-                "metricsPort",
-                "-1",
-                "dataDir",
-                directory.resolve("names").toString());
-        names = NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system());
+        servers = TestCluster.local(directory).start();
+        names = servers.nameServer(1).server();
     }
 
     /** The settings are keys and values in turn. */
@@ -46,14 +39,8 @@ final class GrpcCluster implements AutoCloseable {
 
     /** Its front end sees the broker through {@code view}. */
     GrpcRig broker(String name, UnaryOperator<BrokerCore> view, String... settings) throws Exception {
-        String[] all = Stream.concat(Stream.of("brokerName", name, "namesrvAddr", names.address()), Stream.of(settings))
-                .toArray(String[]::new);
-        GrpcRig rig = new GrpcRig(
-                directory.resolve("store" + rigs.size()),
-                clock,
-                view,
-                Runtime.getRuntime().maxMemory(),
-                all);
+        BrokerNode node = servers.addBroker("store" + rigs.size(), "brokerName=" + name);
+        GrpcRig rig = new GrpcRig(node, clock, view, Runtime.getRuntime().maxMemory(), settings);
         rigs.add(rig);
         return rig;
     }
@@ -82,6 +69,6 @@ final class GrpcCluster implements AutoCloseable {
     @Override
     public void close() {
         rigs.forEach(GrpcRig::close);
-        names.close();
+        servers.close();
     }
 }

@@ -1,7 +1,11 @@
 package io.pharos.grpc.internal;
 
+import static io.pharos.testcluster.Settings.ofPairs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
+import io.pharos.testcluster.RawClient;
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.AckMessageResponse;
 import apache.rocketmq.v2.ClientType;
@@ -78,9 +82,7 @@ final class GrpcRig implements AutoCloseable {
     final Broker broker;
     final int port;
 
-    private final EventLoop timer = new EventLoop("test");
-    private final RemotingClient remoting =
-            new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
+    private final RawClient remoting = new RawClient();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** The settings are keys and values in turn. */
@@ -96,22 +98,17 @@ final class GrpcRig implements AutoCloseable {
     /** The front end sees the broker through {@code view}. */
     GrpcRig(Path directory, Clock clock, UnaryOperator<BrokerCore> view, long heapBytes, String... settings)
             throws Exception {
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress", "127.0.0.1",
-                "listenPort", Integer.toString(TestPorts.reserve()),
-                "metricsPort", "0",
-                "brokerName", "b",
-                "mappedFileSizeCommitLog", "33554432",
-                "mappedFileSizeConsumeQueue", "20000",
-                "storePathRootDir", directory.toString()));
-        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
-        for (int i = 0; i < settings.length; i += 2) {
-            flags.put(settings[i], settings[i + 1]);
-        }
-        broker = Broker.start(BrokerConfig.reader().flags(flags).build(), clock);
+        this(TestCluster.loneBroker(directory), clock, view, heapBytes, settings);
+    }
+
+    GrpcRig(BrokerNode node, Clock clock, UnaryOperator<BrokerCore> view, long heapBytes, String... settings)
+            throws Exception {
+        node.set("metricsPort=0", "mappedFileSizeCommitLog=33554432");
+        node.setClock(clock);
+        broker = node.launch(ofPairs(settings));
         port = TestPorts.reserve();
         GrpcPort.open(view.apply(broker.core()), port, new MemoryBudget(heapBytes));
-        if (!flags.containsKey("brokerId") && !flags.containsKey("authenticationEnabled")) {
+        if (!node.settings().containsKey("brokerId") && !node.settings().containsKey("authenticationEnabled")) {
             createTopic(TOPIC.getName(), Map.of());
         }
     }
@@ -142,7 +139,7 @@ final class GrpcRig implements AutoCloseable {
     }
 
     Command remoting(String address, Request request) {
-        return remoting.call(address, request, Duration.ofMinutes(1)).join();
+        return remoting.call(address, request).join();
     }
 
     String metrics() throws IOException {
@@ -358,6 +355,5 @@ final class GrpcRig implements AutoCloseable {
         channels.forEach(ManagedChannel::shutdownNow);
         broker.close();
         remoting.close();
-        timer.close();
     }
 }

@@ -17,6 +17,8 @@ import static io.pharos.grpc.internal.GrpcRig.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
@@ -382,16 +384,9 @@ class SeveralBrokersTest {
     @Test
     void nothingIsSentToABrokerWithoutAGrpcPort() throws Exception {
         start();
-        Map<String, String> flags = Map.of(
-                "bindAddress", "127.0.0.1",
-                "listenPort", Integer.toString(TestPorts.reserve()),
-                "metricsPort", "-1",
-                "brokerName", "c",
-                "namesrvAddr", names.address(),
-                "mappedFileSizeCommitLog", "33554432",
-                "storePathRootDir", directory.resolve("c").toString());
-        try (Broker remotingOnly =
-                Broker.start(BrokerConfig.reader().flags(flags).build(), clock)) {
+        BrokerNode c = TestCluster.loneBroker(directory.resolve("c"), "brokerName=c", "namesrvAddr=" + names.address());
+        c.setClock(clock);
+        try (Broker remotingOnly = c.start("mappedFileSizeCommitLog=33554432")) {
             TopicConfig topic = new TopicConfig(TOPIC.getName(), 8, 8, 6, 0, false, "SINGLE_TAG", Map.of());
             a.remoting(remotingOnly.address(), new CreateTopic(topic, "TBW102", null));
             await().atMost(MINUTE)

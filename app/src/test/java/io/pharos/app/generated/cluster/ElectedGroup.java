@@ -9,10 +9,9 @@ final class ElectedGroup extends Cluster {
 
     ElectedGroup(Servers servers) {
         super(servers);
-        controller = servers.startController();
-        for (int replica = 0; replica < (outage() == Outage.SLAVE ? 3 : 2); replica++) {
-            Node node = servers.addNode(
-                    "brokerName=a enableControllerMode=true minInSyncReplicas=1 controllerAddr=" + controller);
+        servers.start(layout -> layout.elected("a", outage() == Outage.SLAVE ? 3 : 2, "minInSyncReplicas=1"));
+        controller = servers.controller();
+        for (Node node : servers.nodes()) {
             node.start();
             Patience.until(
                     "the replica has an id",

@@ -1,5 +1,7 @@
 package io.pharos.app.generated.cluster;
 
+import io.pharos.testcluster.SkippingClock;
+import io.pharos.testcluster.BrokerNode;
 import io.pharos.base.Clock;
 import io.pharos.broker.SettlingBroker;
 import io.pharos.broker.config.BrokerConfig;
@@ -15,38 +17,29 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The machine of one broker: its address, its settings and its disk. */
 final class Node {
-    private final int port = TestPorts.reserve();
+    private final BrokerNode server;
     private final Path store;
     private final Path image;
-    private final Map<String, String> flags = new HashMap<>();
-    private final Clock clock;
-    private final AtomicLong skippedNanos = new AtomicLong();
+    private final SkippingClock clock;
     private SettlingBroker broker;
 
     /** 0 until a gRPC client needs it. */
     private int grpcPort;
 
-    Node(Path store, Map<String, String> settings, Clock shared) {
-        this.store = store;
-        clock = new Clock() {
-            @Override
-            public long wallMillis() {
-                return shared.wallMillis();
-            }
-
-            @Override
-            public long monotonicNanos() {
-                return shared.monotonicNanos() + skippedNanos.get();
-            }
-        };
+    Node(BrokerNode server, Clock shared) {
+        this.server = server;
+        store = server.directory();
         image = store.resolveSibling(store.getFileName() + ".image");
-        flags.putAll(settings);
-        flags.put("listenPort", Integer.toString(port));
-        flags.put("storePathRootDir", store.toString());
+        clock = new SkippingClock(shared);
+        server.setClock(clock);
+        server.setFactory((config, serverClock) -> {
+            broker = new SettlingBroker(config, serverClock);
+            return broker.broker();
+        });
     }
 
     String address() {
-        return "127.0.0.1:" + port;
+        return server.address();
     }
 
     boolean isRunning() {
@@ -75,13 +68,13 @@ final class Node {
     /** Lets time pass on the monotonic clock, by which the broker watches its clients. */
     void idle(Duration time) {
         broker.scanForStuckQueues();
-        skippedNanos.addAndGet(time.toNanos());
+        clock.skipMonotonic(time);
         broker.scanForStuckQueues();
     }
 
     /** Lets a moment pass on that clock. */
     void skip(Duration time) {
-        skippedNanos.addAndGet(time.toNanos());
+        clock.skipMonotonic(time);
     }
 
     int grpcPort() {
@@ -98,7 +91,7 @@ final class Node {
 
     void start() {
         try {
-            broker = new SettlingBroker(BrokerConfig.reader().flags(flags).build(), clock);
+            server.launch();
         } catch (Exception failure) {
             throw new IllegalStateException("the broker does not start: " + failure.getMessage(), failure);
         }
@@ -106,7 +99,7 @@ final class Node {
 
     void stop() {
         if (isRunning()) {
-            broker.close();
+            server.stop();
             broker = null;
             grpcPort = 0;
         }
@@ -114,7 +107,7 @@ final class Node {
 
     /** Changes a setting for the next start. */
     void set(String key, String value) {
-        flags.put(key, value);
+        server.set(key + "=" + value);
     }
 
     /** Stops the broker, and puts its store aside for {@link #revertToImage}. */

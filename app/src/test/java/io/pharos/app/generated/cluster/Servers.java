@@ -1,5 +1,10 @@
 package io.pharos.app.generated.cluster;
 
+import java.util.function.UnaryOperator;
+import io.pharos.testcluster.ClusterBuilder;
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -22,13 +27,13 @@ import java.util.stream.Stream;
 final class Servers implements AutoCloseable {
     /** No real time may pass that a server would act on, because a busy machine can stall any thread. */
     private static final String NO_TIMEOUTS =
-            "bindAddress=127.0.0.1 metricsPort=-1 eventLoopThreads=1 probeAfterMillis=0 serverChannelMaxIdleTimeSeconds=36000";
+            "eventLoopThreads=1 probeAfterMillis=0 serverChannelMaxIdleTimeSeconds=36000";
 
-    private static final String BROKER = NO_TIMEOUTS + " " + BusyMachine.SETTING
-            + " brokerIP1=127.0.0.1 channelExpiredTimeout=3600000 stuckQueueSeconds=600 syncFlushTimeout=120000"
+    private static final String BROKER = NO_TIMEOUTS
+            + " channelExpiredTimeout=3600000 stuckQueueSeconds=600 syncFlushTimeout=120000"
             + " slaveTimeout=120000 haMaxTimeSlaveNotCatchup=120000 controllerHeartBeatTimeoutMills=120000"
             + " haHousekeepingInterval=120000 leaveRelaySeconds=0 permissionGraceSeconds=0 clockJumpHoldSeconds=0"
-            + " autoCreateTopicEnable=false autoCreateSubscriptionGroup=false diskMaxUsedSpaceRatio=95"
+            + " autoCreateTopicEnable=false autoCreateSubscriptionGroup=false"
             + " maxHashSlotNum=100 maxIndexNum=400 maxMessageSize=32768 liteSubscriptionCheckTimeoutMills=36000000";
 
     /** Level n has n minutes. */
@@ -37,10 +42,10 @@ final class Servers implements AutoCloseable {
     private final Path directory;
     private final Outage outage;
     private final Map<String, String> brokerSettings;
-    private final List<NameServer> nameServers = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
     private final Clock clock;
     private final String deadNameServer = "127.0.0.1:" + TestPorts.reserve();
+    private TestCluster cluster;
     private AdminClient admin;
     private int nodesAdded;
 
@@ -61,39 +66,39 @@ final class Servers implements AutoCloseable {
         };
     }
 
-    /** Settings are {@code key=value}, separated by spaces. Start all name servers before the first broker. */
-    void startNameServer(String settings) {
-        Map<String, String> flags =
-                parse(NO_TIMEOUTS + ownCredential() + " listenPort=" + TestPorts.reserve() + " " + settings);
-        flags.put(
-                "dataDir", directory.resolve("nameserver" + nameServers.size()).toString());
-        if (outage == Outage.NAME_SERVER) {
-            flags.put("peers", deadNameServer);
+    /** Starts the name servers of a layout. The brokers of its groups become nodes that do not run yet. */
+    void start(UnaryOperator<ClusterBuilder> layout) {
+        cluster = layout.apply(TestCluster.local(directory))
+                .nameServerSettings(split(NO_TIMEOUTS + ownCredential()))
+                .brokerSettings(split(BROKER + ownCredential()))
+                .build();
+        for (NameServerNode nameServer : cluster.nameServers()) {
+            nameServer.setClock(clock);
+            if (outage == Outage.NAME_SERVER) {
+                nameServer.set("peers=" + deadNameServer);
+            }
         }
-        try {
-            nameServers.add(
-                    NameServer.start(NameServerConfig.reader().flags(flags).build(), clock));
-        } catch (Exception failure) {
-            throw new IllegalStateException("the name server does not start", failure);
-        }
+        cluster.startNameServers();
+        cluster.brokers().forEach(this::add);
     }
 
-    /** Starts a name server with a controller that has no peers, and returns the controller's address. */
-    String startController() {
-        String address = "127.0.0.1:" + TestPorts.reserve();
-        startNameServer("enableControllerInNamesrv=true controllerDLegerSelfId=n1 controllerRaftPortOffset=1"
-                + " controllerDLegerPeers=n1-" + address);
-        return address;
+    /** The address of the first controller. */
+    String controller() {
+        return cluster.nameServer(1).controllerAddress();
     }
 
-    /** Adds a broker that does not run yet. */
+    /** Adds a broker that does not run yet. Settings are {@code key=value}, separated by spaces. */
     Node addNode(String settings) {
-        Map<String, String> flags = parse(BROKER + ownCredential() + " " + settings);
-        flags.putAll(brokerSettings);
-        flags.replace("tieredStoreUrl", Settings.OWN_TIER, "file://" + tierOf(flags.get("brokerName")));
-        flags.put("messageDelayLevel", DELAY_LEVELS);
-        flags.put("namesrvAddr", String.join(";", admin().nameServers()));
-        Node node = new Node(directory.resolve("broker" + nodesAdded++), flags, clock);
+        return add(cluster.addBroker("broker" + nodesAdded++, split(settings)));
+    }
+
+    private Node add(BrokerNode broker) {
+        Map<String, String> settings = new HashMap<>(brokerSettings);
+        settings.replace("tieredStoreUrl", Settings.OWN_TIER, "file://" + tierOf(broker.brokerName()));
+        settings.put("messageDelayLevel", DELAY_LEVELS);
+        settings.put("namesrvAddr", String.join(";", admin().nameServers()));
+        Node node = new Node(broker, clock);
+        settings.forEach(node::set);
         nodes.add(node);
         return node;
     }
@@ -108,7 +113,7 @@ final class Servers implements AutoCloseable {
 
     /** The addresses of the name servers that run. */
     List<String> nameServers() {
-        return nameServers.stream().map(NameServer::address).toList();
+        return cluster.nameServerAddresses();
     }
 
     /** That of the super user; null if the brokers have no users. */
@@ -139,25 +144,18 @@ final class Servers implements AutoCloseable {
         return admin;
     }
 
-    private static Map<String, String> parse(String settings) {
-        Map<String, String> flags = new HashMap<>();
-        Stream.of(settings.strip().split(" ", -1))
-                .map(setting -> setting.split("=", 2))
-                .forEach(pair -> flags.put(pair[0], pair[1]));
-        return flags;
+    private static String[] split(String settings) {
+        return settings.split(" ", -1);
     }
 
-    /** Stops the controllers first, so that no master hands its role over, and the masters last, which would wait for their slaves' fetches. */
     @Override
     public void close() {
         if (admin != null) {
             admin.close();
         }
-        nameServers.stream()
-                .map(server -> CompletableFuture.runAsync(server::close, task -> new Thread(task).start()))
-                .toList()
-                .forEach(CompletableFuture::join);
-        nodes.stream().sorted(Comparator.comparing(Node::isMaster)).toList().forEach(Node::stop);
+        if (cluster != null) {
+            cluster.close();
+        }
         Directories.delete(directory);
         TestPorts.releaseAll();
     }

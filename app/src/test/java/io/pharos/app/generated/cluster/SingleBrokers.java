@@ -11,7 +11,7 @@ final class SingleBrokers extends Cluster {
 
     SingleBrokers(Servers servers) {
         super(servers);
-        servers.startNameServer("");
+        servers.start(layout -> layout);
         start("a");
         if (outage() == Outage.SLAVE) {
             Node slave = servers.addNode("brokerName=a brokerId=1 brokerRole=SLAVE");

@@ -14,13 +14,8 @@ final class TwoRegions extends Cluster {
 
     TwoRegions(Servers servers) {
         super(servers);
-        List<String> controllers = List.of(servers.startController(), servers.startController());
-        for (int region = 0; region < 2; region++) {
-            servers.addNode("brokerName=a enableControllerMode=true minInSyncReplicas=1 haAllow=127.0.0.1"
-                            + " controllerAddr=" + controllers.get(region) + " mirrorRegion=" + REGIONS.get(region)
-                            + " mirrorStandby=" + (region == 1))
-                    .start();
-        }
+        servers.start(layout -> layout.regions(REGIONS.get(0), REGIONS.get(1)).elected("a", 1, "minInSyncReplicas=1"));
+        servers.nodes().forEach(Node::start);
         awaitServing("a");
     }
 
