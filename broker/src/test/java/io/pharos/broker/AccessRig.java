@@ -3,6 +3,9 @@ package io.pharos.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.Users;
 import io.pharos.base.Clock;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.auth.SignedRequest;
@@ -43,13 +46,6 @@ import java.util.stream.Stream;
 /** Brokers with authentication and authorization, and requests signed by their users. A user's secret is NAME-secret. */
 final class AccessRig implements AutoCloseable {
     static final String ROOT = "root";
-    static final List<String> SECURED = List.of(
-            "authenticationEnabled", "true",
-            "authorizationEnabled", "true",
-            "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"root-secret\"}",
-            "innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}",
-            "maxHashSlotNum", "100",
-            "maxIndexNum", "400");
 
     final GroupRig group;
 
@@ -57,9 +53,12 @@ final class AccessRig implements AutoCloseable {
         group = new GroupRig(directory, controlled);
     }
 
+    /** Only the brokers that this method starts are secured. Settings are keys and values in turn. */
     Broker start(int number, String... settings) throws Exception {
-        return group.start(
-                number, Stream.concat(SECURED.stream(), Stream.of(settings)).toArray(String[]::new));
+        List<String> all = new ArrayList<>(Users.ACCESS_CONTROL);
+        all.add(Users.SERVER_CREDENTIAL);
+        all.addAll(List.of(Settings.ofPairs(settings)));
+        return group.node(number).launch(all.toArray(String[]::new));
     }
 
     static Request signed(String user, Request request) {

@@ -16,6 +16,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.Users;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.nameserver.NameServer;
@@ -261,20 +264,10 @@ class AccessSeamsTest {
     @Test
     void controllerWithAuthenticationNeedsAServerOrARight() throws Exception {
         rig = new AccessRig(directory, false);
-        String controller = "127.0.0.1:" + TestPorts.reserve();
-        Map<String, String> flags =
-                new HashMap<>(Map.of("bindAddress", "127.0.0.1", "listenPort", "0", "metricsPort", "-1"));
-        flags.put("dataDir", directory.resolve("secured").toString());
-        flags.put("authenticationEnabled", "true");
-        flags.put(
-                "innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}");
-        flags.put("enableControllerInNamesrv", "true");
-        flags.put("controllerDLegerPeers", "n0-" + controller);
-        flags.put("controllerDLegerSelfId", "n0");
-        flags.put("controllerRaftPortOffset", "1");
-        try (NameServer names =
-                NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system())) {
-            rig.addTeam(rig.start(0, "namesrvAddr", names.address()), "app");
+        try (TestCluster secured = TestCluster.local(directory.resolve("secured")).controllers()
+                .nameServerSettings("authenticationEnabled=true", Users.SERVER_CREDENTIAL).start()) {
+            String controller = secured.nameServer(1).controllerAddress();
+            rig.addTeam(rig.start(0, "namesrvAddr", secured.namesrvAddr()), "app");
             Function<Request, String> ask =
                     request -> text(rig.group.rig.asking(controller, request).join());
             Request elect = new ElectMaster("b", 1, true);
@@ -290,24 +283,10 @@ class AccessSeamsTest {
     @Test
     void nameServerWithAuthenticationRegistersOnlyServers() throws Exception {
         rig = new AccessRig(directory, false);
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                "0",
-                "metricsPort",
-                "-1",
-                "dataDir",
-                directory.resolve("secured").toString(),
-                "authenticationEnabled",
-                "true"));
-        assertThatThrownBy(() ->
-                        NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system()))
+        NameServerNode secured = TestCluster.loneNameServer(directory.resolve("secured"), "authenticationEnabled=true");
+        assertThatThrownBy(secured::start)
                 .hasMessageContaining("give all servers the same innerClientAuthenticationCredentials");
-        flags.put(
-                "innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}");
-        try (NameServer names =
-                NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system())) {
+        try (NameServer names = secured.start(Users.SERVER_CREDENTIAL)) {
             Broker rogue = rig.group.start(1, "brokerName", "rogue", "namesrvAddr", names.address());
             rig.start(2, "namesrvAddr", names.address());
             await().untilAsserted(

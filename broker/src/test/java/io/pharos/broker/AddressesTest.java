@@ -3,6 +3,8 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
@@ -34,12 +36,14 @@ class AddressesTest {
     private Path folder;
 
     private final List<PortMapper> mappers = new ArrayList<>();
-    private final List<NameServer> controllers = new ArrayList<>();
+    private TestCluster controllers;
     private GroupRig group;
 
     @AfterEach
     void stop() throws Exception {
-        controllers.parallelStream().forEach(NameServer::close);
+        if (controllers != null) {
+ controllers.close();
+ }
         group.close();
         for (PortMapper mapper : mappers) {
             mapper.close();
@@ -104,28 +108,14 @@ class AddressesTest {
     @Test
     void oneControllerAddressIsEnough() throws Exception {
         group = new GroupRig(folder, false);
-        List<String> addresses = Stream.generate(() -> "127.0.0.1:" + TestPorts.reserve())
-                .limit(3)
-                .toList();
-        for (int number = 0; number < 3; number++) {
-            Map<String, String> flags = Map.of(
-                    "bindAddress", "127.0.0.1",
-                    "listenPort", "0",
-                    "metricsPort", "-1",
-                    "dataDir", folder.resolve("controller" + number).toString(),
-                    "enableControllerInNamesrv", "true",
-                    "controllerDLegerPeers", "n0-%s;n1-%s;n2-%s".formatted(addresses.toArray()),
-                    "controllerDLegerSelfId", "n" + number,
-                    "controllerRaftPortOffset", "1");
-            controllers.add(
-                    NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system()));
-        }
+        controllers = TestCluster.local(folder.resolve("controllers")).nameServers(3).controllers().start();
+        List<String> addresses = controllers.nameServers().stream().map(NameServerNode::controllerAddress).toList();
         int leader = await().until(() -> leader(addresses), number -> number >= 0);
         Broker first = replica(1, addresses.get((leader + 1) % 3));
         Broker second = replica(2, addresses.get(leader));
         group.awaitSlaves(first, 1);
 
-        controllers.get(leader).close();
+        controllers.nameServers().get(leader).stop();
         await().ignoreExceptions()
                 .until(() -> group.rig
                                 .asking(addresses.get(leader(addresses)), new ElectMaster("b", 2, false))

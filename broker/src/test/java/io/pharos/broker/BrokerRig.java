@@ -2,6 +2,9 @@ package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
+import io.pharos.testcluster.RawClient;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
@@ -35,21 +38,24 @@ import java.util.function.BiFunction;
 final class BrokerRig implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /** Tests move the wall clock, and expect the broker to follow at once. */
+    static final String NO_CLOCK_HOLD = "clockJumpHoldSeconds=0";
+
     /** Further features of the brokers that are started. */
     final List<BiFunction<FeatureContext, StorageFeature, Feature>> features = new ArrayList<>();
 
-    private final EventLoop timer = new EventLoop("test-timer");
-    private final RemotingClient client;
+    private final RawClient client = new RawClient();
     private final List<Broker> brokers = new ArrayList<>();
 
-    BrokerRig() throws IOException {
-        client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
-    }
+    BrokerRig() throws IOException {}
 
     /** Starts a broker in a directory; settings are keys and values in turn. */
     Broker broker(Path folder, String... settings) throws Exception {
-        BrokerConfig config = config(folder, settings);
-        return broker(config, BrokerThreads.start(config, Clock.system()));
+        return broker(config(folder, settings), Clock.system());
+    }
+
+    Broker broker(BrokerConfig config, Clock clock) throws IOException {
+        return broker(config, BrokerThreads.start(config, clock));
     }
 
     Broker broker(BrokerConfig config, BrokerThreads threads) throws IOException {
@@ -59,28 +65,7 @@ final class BrokerRig implements AutoCloseable {
     }
 
     static BrokerConfig config(Path folder, String... settings) throws Exception {
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                Integer.toString(TestPorts.reserve()),
-                "metricsPort",
-                "-1",
-                "brokerName",
-                "b",
-                "clockJumpHoldSeconds",
-                "0",
-                "mappedFileSizeCommitLog",
-                "1048576",
-                "mappedFileSizeConsumeQueue",
-                "20000",
-                "storePathRootDir",
-                folder.toString()));
-        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
-        for (int i = 0; i < settings.length; i += 2) {
-            flags.put(settings[i], settings[i + 1]);
-        }
-        return BrokerConfig.reader().flags(flags).build();
+        return TestCluster.loneBroker(folder, NO_CLOCK_HOLD).config(Settings.ofPairs(settings));
     }
 
     /**
@@ -102,12 +87,12 @@ final class BrokerRig implements AutoCloseable {
     }
 
     void oneWay(Broker broker, Request request) {
-        client.notify("127.0.0.1:" + broker.port(), request).join();
+        client.oneWay("127.0.0.1:" + broker.port(), request);
     }
 
     /** Sends a request to any server. */
     CompletableFuture<Command> asking(String address, Request request) {
-        return client.call(address, request, TIMEOUT);
+        return client.call(address, request);
     }
 
     /** Sends a message to the first queue of a topic, which is created for it. */
@@ -158,6 +143,5 @@ final class BrokerRig implements AutoCloseable {
     public void close() {
         brokers.forEach(Broker::close);
         client.close();
-        timer.close();
     }
 }

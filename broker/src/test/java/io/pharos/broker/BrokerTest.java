@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.broker.client.ClientCalls;
 import io.pharos.broker.config.BrokerConfig;
@@ -353,16 +354,7 @@ class BrokerTest {
     }
 
     private NameServer nameServer(String port) throws Exception {
-        Map<String, String> flags = Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                port,
-                "metricsPort",
-                "-1",
-                "dataDir",
-                Files.createTempDirectory(folder, "nameserver").toString());
-        return NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system());
+        return TestCluster.loneNameServer(Files.createTempDirectory(folder, "nameserver")).start("listenPort=" + port);
     }
 
     @Test

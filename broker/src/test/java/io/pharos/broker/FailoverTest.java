@@ -182,11 +182,11 @@ class FailoverTest {
     @Test
     void healthyGroupServesWithoutTheControllerAndAgreesWithItAfterwards() throws Exception {
         List<Broker> replicas = replicas(2);
-        group.stopNameServer();
+        group.nameServer().stop();
         assertThat(group.send(replicas.get(0), "without").code()).isZero();
         assertThat(group.send(replicas.get(1), "relayed").code()).isZero();
 
-        group.startNameServer();
+        group.nameServer().start();
 
         group.elect(2, false);
         group.awaitServing(replicas.get(1));

@@ -101,13 +101,13 @@ class FirstUsersTest {
 
     @Test
     void newClusterThatStartsBeforeItsNameServerUsesItsFiles() throws Exception {
-        rig.group.stopNameServer();
+        rig.group.nameServer().stop();
         Broker one = rig.start(1, "brokerClusterName", "other");
         Broker two = rig.start(2, "brokerClusterName", "other", "brokerName", "c", SERVERS, "");
         // A script may start the name server only after the boot message.
         one.core().whenUsable().join();
         assertThat(signIn(one, ROOT, REVOKED)).startsWith("14 ");
-        rig.group.startNameServer();
+        rig.group.nameServer().start();
         one.core().whenUsable().join();
         assertThat(signIn(one, ROOT, REVOKED)).as("at the boot message").startsWith("0 ");
         for (Broker broker : List.of(one, two)) {

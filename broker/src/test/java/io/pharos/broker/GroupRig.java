@@ -3,6 +3,12 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.SkippingClock;
+import io.pharos.testcluster.ClusterBuilder;
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
@@ -37,93 +43,55 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/** A name server and the brokers of one group in this JVM, each with a port and a directory by its number. */
+/** Raw requests and faults for the numbered brokers of one group, which share a name server. */
 final class GroupRig implements AutoCloseable {
     final BrokerRig rig = new BrokerRig();
     private final Path folder;
-    private final Map<Integer, Integer> ports = new HashMap<>();
-    private final int nameServerPort = TestPorts.reserve();
-    private final int controllerPort = TestPorts.reserve();
     private final boolean controlled;
-    private NameServer nameServer;
-    private volatile long skippedMillis;
-    private final Clock clock = new Clock() {
-        @Override
-        public long wallMillis() {
-            return Clock.system().wallMillis() + skippedMillis;
-        }
-
-        @Override
-        public long monotonicNanos() {
-            return Clock.system().monotonicNanos();
-        }
-    };
+    private final SkippingClock clock = new SkippingClock();
+    private final TestCluster cluster;
+    private final Map<Integer, BrokerNode> nodes = new HashMap<>();
 
     GroupRig(Path folder, boolean controlled) throws Exception {
         this.folder = folder;
         this.controlled = controlled;
-        startNameServer();
+        ClusterBuilder builder = TestCluster.local(folder)
+                .brokerClock(clock)
+                .brokerSettings("brokerName=b", "metricsPort=0", BrokerRig.NO_CLOCK_HOLD);
+        cluster = (controlled ? builder.controllers() : builder).start();
     }
 
-    void startNameServer() throws Exception {
-        nameServer = NameServer.start(
-                NameServerConfig.reader()
-                        .flags(Map.of(
-                                "bindAddress",
-                                "127.0.0.1",
-                                "listenPort",
-                                Integer.toString(nameServerPort),
-                                "metricsPort",
-                                "-1",
-                                "dataDir",
-                                folder.resolve("nameserver").toString(),
-                                "enableControllerInNamesrv",
-                                Boolean.toString(controlled),
-                                "controllerDLegerPeers",
-                                "n0-" + controller(),
-                                "controllerDLegerSelfId",
-                                "n0",
-                                "controllerRaftPortOffset",
-                                "1"))
-                        .build(),
-                Clock.system());
+    NameServerNode nameServer() {
+        return cluster.nameServer(1);
     }
 
     /** Sets the brokers' wall clock ahead of the machine's. */
     void setClockAhead(Duration time) {
-        skippedMillis = time.toMillis();
-    }
-
-    void stopNameServer() {
-        nameServer.close();
-    }
-
-    String nameServerAddress() {
-        return "127.0.0.1:" + nameServerPort;
+        clock.setWallAhead(time);
     }
 
     String controller() {
-        return "127.0.0.1:" + controllerPort;
+        return nameServer().controllerAddress();
+    }
+
+    BrokerNode node(int number) {
+        return nodes.computeIfAbsent(number, first -> {
+            BrokerNode node = cluster.addBroker("broker" + number);
+            node.setFactory(rig::broker);
+            if (controlled) {
+                node.enableControllerMode();
+            }
+            return node;
+        });
     }
 
     Path directory(int number) {
-        return folder.resolve("broker" + number);
+        return node(number).directory();
     }
 
+    /** Does not wait for the other servers. Settings are keys and values in turn. */
     Broker start(int number, String... settings) throws Exception {
-        List<String> all = new ArrayList<>(List.of(
-                "listenPort", Integer.toString(ports.computeIfAbsent(number, first -> TestPorts.reserve())),
-                "namesrvAddr", nameServerAddress(),
-                "metricsPort", "0",
-                "enableControllerMode", Boolean.toString(controlled),
-                "controllerAddr", controller(),
-                "controllerHeartBeatTimeoutMills", "30000",
-                "haMaxTimeSlaveNotCatchup", "30000",
-                "slaveTimeout", "30000",
-                "leaveRelaySeconds", "0"));
-        all.addAll(List.of(settings));
-        BrokerConfig config = BrokerRig.config(directory(number), all.toArray(String[]::new));
-        return rig.broker(config, BrokerThreads.start(config, clock));
+        return node(number).launch(Settings.ofPairs(settings));
     }
 
     Broker slave(int number, String... settings) throws Exception {
@@ -138,22 +106,18 @@ final class GroupRig implements AutoCloseable {
 
     /** Copies a stopped broker's directory. */
     void copy(int from, int to) throws IOException {
-        try (Stream<Path> files = Files.walk(directory(from))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, directory(to).resolve(directory(from).relativize(file)));
-            }
-        }
+        node(from).copyDirectoryTo(directory(to));
     }
 
     BrokerRoster roster() {
         return BrokerRoster.decode(
-                rig.asking(nameServerAddress(), new GetBrokerRoster()).join().body());
+                rig.asking(nameServer().address(), new GetBrokerRoster()).join().body());
     }
 
     /** Waits until the name server has a broker as the master of its group. */
     Broker registered(Broker master) {
         await().untilAsserted(() -> assertThat(BrokerMemberGroup.decode(rig.asking(
-                                        nameServerAddress(), new GetBrokerMemberGroup("DefaultCluster", master.name()))
+                                        nameServer().address(), new GetBrokerMemberGroup("DefaultCluster", master.name()))
                                 .join()
                                 .body())
                         .addresses())
@@ -296,7 +260,7 @@ final class GroupRig implements AutoCloseable {
 
     @Override
     public void close() {
-        nameServer.close();
+        cluster.close();
         rig.close();
     }
 }

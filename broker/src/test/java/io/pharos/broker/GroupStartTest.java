@@ -87,7 +87,7 @@ class GroupStartTest {
 
     private void awaitRouted(int brokers) {
         await().until(() -> RouteCodec.decode(group.rig
-                                .asking(group.nameServerAddress(), new GetRouteInfo("T", true, false, null))
+                                .asking(group.nameServer().address(), new GetRouteInfo("T", true, false, null))
                                 .get()
                                 .body())
                         .brokers()

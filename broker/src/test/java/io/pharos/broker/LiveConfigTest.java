@@ -3,6 +3,7 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
@@ -42,17 +43,7 @@ class LiveConfigTest {
 
     @Test
     void routesNameAMappedPortWhileTheBrokerListensElsewhere() throws Exception {
-        Map<String, String> flags = Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                "0",
-                "metricsPort",
-                "-1",
-                "dataDir",
-                folder.resolve("ns").toString());
-        try (NameServer names =
-                NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system())) {
+        try (NameServer names = TestCluster.loneNameServer(folder.resolve("ns")).start()) {
             Broker broker = rig.broker(folder, "brokerIP1", "localhost", "zoneName", "east");
             update(broker, "namesrvAddr=" + names.address());
             awaitRoute(names, "localhost:" + broker.port());

@@ -3,6 +3,7 @@ package io.pharos.broker;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.handler.TopicHandlers;
@@ -202,15 +203,7 @@ class OperatorTest {
                 folder.resolve("credentials.json"),
                 "{\"credentials\": [{\"accessKey\": \"b\", \"secretKey\": \"hush\", \"planes\": [\"broker\"]}]}");
         Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
-        Map<String, String> flags = Map.of(
-                "bindAddress", "127.0.0.1",
-                "listenPort", "0",
-                "metricsPort", "-1",
-                "brokerSigned", "true",
-                "credentialsFile", credentials.toString(),
-                "dataDir", folder.resolve("nameserver").toString());
-        try (NameServer server =
-                NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system())) {
+        try (NameServer server = TestCluster.loneNameServer(folder.resolve("nameserver")).start("brokerSigned=true", "credentialsFile=" + credentials)) {
             Broker broker = rig.broker(
                     folder.resolve("broker"),
                     "namesrvAddr",

@@ -109,11 +109,11 @@ class StoreIdentityTest {
             group.commit(first, "g", 2);
         }
         fill(start(1, "b"), 4).close();
-        group.stopNameServer();
+        group.nameServer().stop();
 
         Broker back = start(0, "b");
         group.commit(back, "g", 4);
-        group.startNameServer();
+        group.nameServer().start();
         await().until(() -> group.offset(back, "g") == 2);
     }
 

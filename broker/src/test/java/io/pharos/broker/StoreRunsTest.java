@@ -75,8 +75,8 @@ class StoreRunsTest {
     @ValueSource(strings = {"b", "clone"})
     void copyThatBootsFirstIsRefusedUntilAnOperatorChoosesIt(String name) throws Exception {
         serve(0, "b");
-        group.stopNameServer();
-        group.startNameServer();
+        group.nameServer().stop();
+        group.nameServer().start();
 
         assertRefused(1, name);
         serve(0, "b");
@@ -118,9 +118,9 @@ class StoreRunsTest {
     }
 
     private void forgetTheRoster(String keptAs) throws Exception {
-        group.stopNameServer();
-        Files.move(directory.resolve("nameserver"), directory.resolve(keptAs));
-        group.startNameServer();
+        group.nameServer().stop();
+        Files.move(directory.resolve("nameserver1"), directory.resolve(keptAs));
+        group.nameServer().start();
     }
 
     /** Never change these texts, which stores have. */

@@ -59,18 +59,20 @@ public final class BrokerGroup {
 
     public BrokerNode addReplica(String region) {
         int number = replicas(region).size() + 1;
-        BrokerNode node =
-                cluster.addBroker(name + (region.isEmpty() ? "" : "-" + region) + "-" + number, "brokerName=" + name);
+        String host = name + (region.isEmpty() ? "" : "-" + region) + "-" + number;
+        BrokerNode node = cluster.addBroker(host, region, List.of("brokerName=" + name));
         node.set(settings);
         replicas.add(node);
         if (roles == Roles.ELECTED) {
-            node.set("enableControllerMode=true", "controllerAddr=" + cluster.controllerAddr(region));
+            node.enableControllerMode();
         } else if (replicas.size() > 1) {
             node.set("brokerRole=SLAVE", "brokerId=" + (replicas.size() - 1));
         }
         if (!region.isEmpty() && roles == Roles.ELECTED) {
-            boolean standby = !region.equals(cluster.regions().get(0));
-            node.set("mirrorRegion=" + region, "mirrorStandby=" + standby);
+            node.set("mirrorRegion=" + region);
+            if (!region.equals(cluster.regions().get(0))) {
+                node.set("mirrorStandby=true");
+            }
             String hosts =
                     replicas.stream().map(each -> each.host().ip()).distinct().collect(Collectors.joining(";"));
             replicas.forEach(each -> each.set("haAllow=" + hosts));

@@ -15,6 +15,7 @@ public final class BrokerNode extends ServerNode<Broker> {
     private static final int DEFAULT_PORT = 10_911;
 
     private final TestCluster cluster;
+    private final String region;
     private volatile Factory factory = Broker::start;
 
     /** Starts a broker, for example with a further feature. */
@@ -22,9 +23,10 @@ public final class BrokerNode extends ServerNode<Broker> {
         Broker start(BrokerConfig config, Clock clock) throws IOException;
     }
 
-    BrokerNode(TestCluster cluster, String name, Host host) {
+    BrokerNode(TestCluster cluster, String name, Host host, String region) {
         super(name, host, DEFAULT_PORT, "storePathRootDir");
         this.cluster = cluster;
+        this.region = region;
     }
 
     /** Replaces {@link Broker#start} for all later starts. */
@@ -49,7 +51,12 @@ public final class BrokerNode extends ServerNode<Broker> {
 
     /** Empty in a cluster without regions. */
     public String region() {
-        return setting("mirrorRegion");
+        return region;
+    }
+
+    /** Lets the controllers of its region decide its role, from the next start on. */
+    public void enableControllerMode() {
+        set("enableControllerMode=true", "controllerAddr=" + cluster.controllerAddr(region));
     }
 
     /** Also waits until a controller has given it an id or, without controllers, until it is registered. */

@@ -41,7 +41,11 @@ public final class LocalBackend implements Backend {
                 "mappedFileSizeConsumeQueue=20000",
                 "maxHashSlotNum=1000",
                 "maxIndexNum=40000",
-                "diskMaxUsedSpaceRatio=95");
+                "diskMaxUsedSpaceRatio=95",
+                "controllerHeartBeatTimeoutMills=30000",
+                "haMaxTimeSlaveNotCatchup=30000",
+                "slaveTimeout=30000",
+                "leaveRelaySeconds=0");
     }
 
     /** Runs them in parallel, because a controller spends most of its start and stop waiting. */

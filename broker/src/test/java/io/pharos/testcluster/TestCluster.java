@@ -1,5 +1,6 @@
 package io.pharos.testcluster;
 
+import java.util.Optional;
 import io.pharos.testcluster.BrokerGroup.Roles;
 import io.pharos.testcluster.ClusterBuilder.Layout;
 import java.nio.file.Path;
@@ -177,18 +178,28 @@ public final class TestCluster implements AutoCloseable {
 
     /** Finds a broker by the name of its host. */
     public BrokerNode broker(String name) {
-        return brokers.stream()
-                .filter(node -> node.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no broker " + name + " among " + brokers));
+        return findBroker(name).orElseThrow(() -> new IllegalArgumentException("no broker " + name + " among " + brokers));
+    }
+
+    /** Finds a broker by the name of its host, or adds it. */
+    public BrokerNode brokerOrNew(String name) {
+        return findBroker(name).orElseGet(() -> addBroker(name));
+    }
+
+    private Optional<BrokerNode> findBroker(String name) {
+        return brokers.stream().filter(node -> node.name().equals(name)).findFirst();
     }
 
     /** Adds a broker that does not run yet, and is in no {@link BrokerGroup}. By default it is the master of its host's name. */
     public BrokerNode addBroker(String name, String... settings) {
-        if (brokers.stream().anyMatch(node -> node.name().equals(name))) {
+        return addBroker(name, regions().get(0), List.of(settings));
+    }
+
+    BrokerNode addBroker(String name, String region, List<String> settings) {
+        if (findBroker(name).isPresent()) {
             throw new IllegalArgumentException("the cluster already has a broker " + name);
         }
-        BrokerNode node = new BrokerNode(this, name, backend.host(name));
+        BrokerNode node = new BrokerNode(this, name, backend.host(name), region);
         node.set("brokerName=" + name, "brokerIP1=" + node.host().ip());
         if (!founders.isEmpty()) {
             node.set("namesrvAddr=" + namesrvAddr());

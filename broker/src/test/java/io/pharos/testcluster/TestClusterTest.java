@@ -19,7 +19,6 @@ class TestClusterTest {
     void startsEachKindOfGroup() throws Exception {
         try (TestCluster cluster = TestCluster.local(directory)
                 .secured()
-                .brokerSettings("leaveRelaySeconds=0", "controllerHeartBeatTimeoutMills=60000")
                 .masterWithSlaves("a", 1)
                 .elected("b", 2)
                 .start()) {

@@ -3,6 +3,9 @@ package io.pharos.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.RawClient;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.Broker;
@@ -24,52 +27,26 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A name server and a broker in this JVM. */
+/** Topics, offsets and clients on a name server and one broker. */
 final class LocalCluster implements AutoCloseable {
     final NameServer nameServer;
     Broker broker;
-    private final Map<String, String> brokerKeys;
-    private final EventLoop timer = new EventLoop("test-timer");
-    private final RemotingClient raw;
+    private final TestCluster servers;
+    private final RawClient raw = new RawClient();
 
     LocalCluster(Path directory, Map<String, String> sharedSettings) throws Exception {
-        Map<String, String> common = new HashMap<>(sharedSettings);
-        common.putAll(Map.of("bindAddress", "127.0.0.1", "metricsPort", "-1"));
-        Map<String, String> keys = new HashMap<>(common);
-        keys.putAll(Map.of(
-                "listenPort", "0", "dataDir", directory.resolve("nameserver").toString()));
-        nameServer = NameServer.start(NameServerConfig.reader().flags(keys).build(), Clock.system());
-        keys = new HashMap<>(common);
-        keys.putAll(Map.of(
-                "listenPort",
-                Integer.toString(TestPorts.reserve()),
-                "brokerName",
-                "a",
-                "namesrvAddr",
-                nameServer.address(),
-                "storePathRootDir",
-                directory.resolve("broker").toString(),
-                "mappedFileSizeCommitLog",
-                "16777216",
-                "mappedFileSizeConsumeQueue",
-                "60000",
-                "maxHashSlotNum",
-                "1000",
-                "maxIndexNum",
-                "100000",
-                "maxMessageSize",
-                "100000"));
-        keys.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
-        brokerKeys = keys;
+        servers = TestCluster.local(directory)
+                .nameServerSettings(Settings.of(sharedSettings))
+                .brokerSettings(Settings.of(sharedSettings))
+                .start();
+        nameServer = servers.nameServer(1).server();
+        servers.addBroker("broker", "brokerName=a", "mappedFileSizeCommitLog=16777216", "mappedFileSizeConsumeQueue=60000", "maxMessageSize=100000");
         startBroker(Map.of());
-        raw = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
     }
 
     /** Starts the broker at its address, with some settings changed. */
     void startBroker(Map<String, String> changes) throws Exception {
-        Map<String, String> keys = new HashMap<>(brokerKeys);
-        keys.putAll(changes);
-        broker = Broker.start(BrokerConfig.reader().flags(keys).build(), Clock.system());
+        broker = servers.broker("broker").launch(Settings.of(changes));
     }
 
     ClientBuilder client() {
@@ -77,7 +54,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     Command call(Request request) {
-        return raw.call(broker.address(), request, Duration.ofMinutes(1)).join();
+        return raw.call(broker.address(), request).join();
     }
 
     String topic(String name, int queues) {
@@ -89,7 +66,7 @@ final class LocalCluster implements AutoCloseable {
                 .isZero();
         await().pollInterval(Duration.ofMillis(10))
                 .until(() ->
-                        raw.call(nameServer.address(), new GetRouteInfo(name, true, false, null), Duration.ofMinutes(1))
+                        raw.call(nameServer.address(), new GetRouteInfo(name, true, false, null))
                                         .join()
                                         .code()
                                 == 0);
@@ -107,8 +84,6 @@ final class LocalCluster implements AutoCloseable {
     @Override
     public void close() {
         raw.close();
-        timer.close();
-        broker.close();
-        nameServer.close();
+        servers.close();
     }
 }

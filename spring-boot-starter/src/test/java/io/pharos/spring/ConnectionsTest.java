@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.cluster.BrokerClient;
@@ -56,8 +58,7 @@ class ConnectionsTest extends StarterFixture {
     @TempDir
     private Path directory;
 
-    private final int port = TestPorts.reserve();
-    private final Deque<AutoCloseable> servers = new ArrayDeque<>();
+    private TestCluster cluster;
     private TestCertificate certificate;
 
     @BeforeEach
@@ -66,9 +67,9 @@ class ConnectionsTest extends StarterFixture {
     }
 
     @AfterEach
-    void stopServers() throws Exception {
-        for (AutoCloseable server : servers) {
-            server.close();
+    void stopServers() {
+        if (cluster != null) {
+            cluster.close();
         }
     }
 
@@ -78,8 +79,6 @@ class ConnectionsTest extends StarterFixture {
                 "{\"credentials\":[{\"accessKey\":\"app\",\"secretKey\":\"" + SECRET + "\"}]}");
         Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
         Map<String, String> common = new HashMap<>(Map.of(
-                "bindAddress", "127.0.0.1",
-                "metricsPort", "-1",
                 "clientSigned", "true",
                 "credentialsFile", credentials.toString(),
                 "peerAccessKey", "app"));
@@ -95,30 +94,12 @@ class ConnectionsTest extends StarterFixture {
         startServers(common, Map.of());
     }
 
-    private void startServers(Map<String, String> shared, Map<String, String> ofBroker) throws Exception {
-        Map<String, String> common = new HashMap<>(shared);
-        Map<String, String> keys = new HashMap<>(common);
-        keys.putAll(Map.of("listenPort", Integer.toString(port), "dataDir", directory + "/nameserver"));
-        servers.push(NameServer.start(NameServerConfig.reader().flags(keys).build(), Clock.system()));
-        common.putAll(Map.of(
-                "listenPort",
-                Integer.toString(TestPorts.reserve()),
-                "namesrvAddr",
-                "127.0.0.1:" + port,
-                "storePathRootDir",
-                directory + "/broker",
-                BusyMachine.WRITE_TIMEOUT_KEY,
-                BusyMachine.WRITE_TIMEOUT,
-                "mappedFileSizeCommitLog",
-                "16777216",
-                "mappedFileSizeConsumeQueue",
-                "60000",
-                "maxHashSlotNum",
-                "1000",
-                "maxIndexNum",
-                "100000"));
-        common.putAll(ofBroker);
-        servers.push(Broker.start(BrokerConfig.reader().flags(common).build(), Clock.system()));
+    private void startServers(Map<String, String> shared, Map<String, String> ofBroker) {
+        cluster = TestCluster.local(directory)
+                .nameServerSettings(Settings.of(shared))
+                .brokerSettings(Settings.of(shared))
+                .master("broker-a", Settings.of(ofBroker))
+                .start();
     }
 
     private static SslBundle bundleOf(TestCertificate own) {
@@ -154,7 +135,7 @@ class ConnectionsTest extends StarterFixture {
                         () -> DeclaredTopic.named(topic).withQueues(2).withConnection("audit"))
                 .withPropertyValues(
                         "pharos.listener.missing-topics-fatal=true",
-                        "pharos.connections.audit.name-server=127.0.0.1:" + port,
+                        "pharos.connections.audit.name-server=" + cluster.namesrvAddr(),
                         "pharos.connections.audit.ssl-bundle=audit",
                         "pharos.connections.audit.access-key=app",
                         "pharos.connections.audit.secret-key=" + SECRET);
@@ -186,14 +167,14 @@ class ConnectionsTest extends StarterFixture {
         application
                 .withBean(SslBundles.class, () -> new DefaultSslBundleRegistry("mq", bundleOf(certificate)))
                 .withPropertyValues(
-                        "pharos.name-server=127.0.0.1:" + port,
+                        "pharos.name-server=" + cluster.namesrvAddr(),
                         "pharos.ssl-bundle=mq",
                         "pharos.access-key=app",
                         "pharos.secret-key=" + SECRET,
                         "pharos.connections.same.namespace=other",
                         "pharos.connections.stranger.access-key=stranger",
                         "pharos.connections.stranger.secret-key=" + SECRET,
-                        "pharos.connections.far.name-server=127.0.0.1:" + port,
+                        "pharos.connections.far.name-server=" + cluster.namesrvAddr(),
                         "pharos.connections.far.ssl-bundle=mq")
                 .run(context -> {
                     PharosConnections connections = context.getBean(PharosConnections.class);
@@ -214,7 +195,7 @@ class ConnectionsTest extends StarterFixture {
     @Test
     void declarationsNeedRightsOnlyOnTheirOwnNames() throws Exception {
         startServers(
-                Map.of("bindAddress", "127.0.0.1", "metricsPort", "-1"),
+                Map.of(),
                 Map.of(
                         "authenticationEnabled",
                         "true",
@@ -223,7 +204,7 @@ class ConnectionsTest extends StarterFixture {
                         "initAuthenticationUser",
                         "{\"username\":\"root\",\"password\":\"" + SECRET + "\"}"));
         try (AdminClient root = new AdminClient(
-                new AdminConfig(List.of("127.0.0.1:" + port), TIMEOUT, null, new Credential("root", SECRET)),
+                new AdminConfig(List.of(cluster.namesrvAddr()), TIMEOUT, null, new Credential("root", SECRET)),
                 Clock.system())) {
             AccessAdmin users = new AccessAdmin(root);
             await().ignoreExceptions()
@@ -239,7 +220,7 @@ class ConnectionsTest extends StarterFixture {
         ApplicationContextRunner team = application
                 .withBean(DeclaredTopic.class, () -> DeclaredTopic.named(topic).withQueues(2))
                 .withBean(DeclaredGroup.class, () -> DeclaredGroup.named(group).withOrder())
-                .withPropertyValues("pharos.name-server=127.0.0.1:" + port, "pharos.secret-key=" + SECRET);
+                .withPropertyValues("pharos.name-server=" + cluster.namesrvAddr(), "pharos.secret-key=" + SECRET);
 
         team.withPropertyValues("pharos.access-key=owner").run(context -> {
             PharosAdmin admin = context.getBean(PharosConnections.class).admin("");
@@ -260,13 +241,13 @@ class ConnectionsTest extends StarterFixture {
     @Test
     void teamAndConsumerKeepAnOperatorsChangesWithRightsOnlyOnTheirOwnNames() throws Exception {
         startServers(
-                Map.of("bindAddress", "127.0.0.1", "metricsPort", "-1"),
+                Map.of(),
                 Map.of(
                         "authenticationEnabled", "true",
                         "authorizationEnabled", "true",
                         "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"" + SECRET + "\"}"));
         try (AdminClient root = new AdminClient(
-                new AdminConfig(List.of("127.0.0.1:" + port), TIMEOUT, null, new Credential("root", SECRET)),
+                new AdminConfig(List.of(cluster.namesrvAddr()), TIMEOUT, null, new Credential("root", SECRET)),
                 Clock.system())) {
             AccessAdmin users = new AccessAdmin(root);
             await().ignoreExceptions()
@@ -281,7 +262,7 @@ class ConnectionsTest extends StarterFixture {
             DeclaredGroup lane = DeclaredGroup.named(group).asLaneOf(group + "-base", 5);
             ApplicationContextRunner team = application
                     .withBean(DeclaredTopic.class, () -> DeclaredTopic.named(topic))
-                    .withPropertyValues("pharos.name-server=127.0.0.1:" + port, "pharos.secret-key=" + SECRET);
+                    .withPropertyValues("pharos.name-server=" + cluster.namesrvAddr(), "pharos.secret-key=" + SECRET);
             ApplicationContextRunner owner = team.withPropertyValues("pharos.access-key=owner");
             ApplicationContextRunner reader = team.withBean(DeclaredGroup.class, () -> lane)
                     .withBean(Reader.class)
@@ -294,7 +275,7 @@ class ConnectionsTest extends StarterFixture {
             groups.create(Scope.ALL, group, null, lane.attributes());
             BrokerClient broker = Roster.read(root).brokers().get(0);
             reader.run(context ->
-                    await().until(() -> new TopicRoutes(root).listsIn("127.0.0.1:" + port, null, "%RETRY%" + group)));
+                    await().until(() -> new TopicRoutes(root).listsIn(cluster.namesrvAddr(), null, "%RETRY%" + group)));
             new LaneAdmin(root).promote(Scope.ALL, group);
             new TopicAdmin(root).update(Scope.ALL, topic, new TopicChange(2, 2, null, null, Map.of()));
 

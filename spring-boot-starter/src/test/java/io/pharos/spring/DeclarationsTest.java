@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.LaneDescription;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.TopicDescription;
@@ -76,8 +78,8 @@ class DeclarationsTest extends StarterFixture {
         try (PharosAdmin admin = PharosAdmin.builder(servers.nameServer())
                 .requestTimeout(TIMEOUT)
                 .connect()) {
-            BrokerConfig second = secondBroker(servers, directory);
-            try (Broker unused = Broker.start(second, Clock.system())) {
+            BrokerNode second = secondBroker(servers, directory);
+            try (Broker unused = second.launch()) {
                 await().until(() -> servers.client().queues("SELF_TEST_TOPIC").size() == 2);
                 admin.topics().create(topic, 1);
                 admin.groups().create("earlier", 3, Map.of());
@@ -105,7 +107,7 @@ class DeclarationsTest extends StarterFixture {
                     .withBean(Listener.class)
                     .run(context -> {
                         assertThat(context).hasNotFailed();
-                        try (Broker unused = Broker.start(second, Clock.system())) {
+                        try (Broker unused = second.launch()) {
                             await().ignoreExceptions()
                                     .until(() -> admin.groups().list().contains("later")
                                             && admin.topics()
@@ -120,27 +122,15 @@ class DeclarationsTest extends StarterFixture {
         }
     }
 
-    private static BrokerConfig secondBroker(PharosExtension servers, Path directory) throws Exception {
-        return BrokerConfig.reader()
-                .flags(Map.of(
-                        "brokerName", "broker-b",
-                        "bindAddress", "127.0.0.1",
-                        "listenPort", Integer.toString(TestPorts.reserve()),
-                        "metricsPort", "-1",
-                        "namesrvAddr", servers.nameServer(),
-                        "storePathRootDir", directory.toString(),
-                        "mappedFileSizeCommitLog", "16777216",
-                        "mappedFileSizeConsumeQueue", "60000",
-                        "maxHashSlotNum", "1000",
-                        "maxIndexNum", "100000"))
-                .build();
+    private static BrokerNode secondBroker(PharosExtension servers, Path directory) {
+        return TestCluster.loneBroker(directory, "brokerName=broker-b", "namesrvAddr=" + servers.nameServer());
     }
 
     @Test
     @SuppressWarnings("try") // The second broker only has to run.
     void usedTopicGetsQueuesButNoBrokerGroups(@TempDir Path directory) throws Exception {
         PharosExtension servers = new PharosExtension().withTopic(topic, 2, Map.of());
-        try (Broker unused = Broker.start(secondBroker(servers, directory), Clock.system())) {
+        try (Broker unused = secondBroker(servers, directory).launch()) {
             await().until(() -> servers.client().queues("SELF_TEST_TOPIC").size() == 2);
             servers.client()
                     .producer()

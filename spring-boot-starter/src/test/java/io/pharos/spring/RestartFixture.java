@@ -3,6 +3,10 @@ package io.pharos.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.stream.Stream;
+import io.pharos.testcluster.BrokerGroup.Roles;
+import io.pharos.testcluster.ClusterBuilder;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Survey;
@@ -29,9 +33,7 @@ abstract class RestartFixture extends StarterFixture {
     @TempDir
     Path directory;
 
-    private final Map<String, Broker> brokers = new HashMap<>();
-    private final Map<String, Integer> ports = new HashMap<>();
-    private NameServer routes;
+    private TestCluster cluster;
     private String address = PHAROS.nameServer();
 
     AdminClient operator;
@@ -50,56 +52,27 @@ abstract class RestartFixture extends StarterFixture {
     void stopAll() {
         admin.close();
         operator.close();
-        brokers.values().forEach(Broker::close);
-        if (routes != null) {
-            routes.close();
+        if (cluster != null) {
+            cluster.close();
         }
     }
 
     void startOwnCluster(String... names) throws Exception {
         stopAll();
-        int port = TestPorts.reserve();
-        routes = NameServer.start(
-                NameServerConfig.reader()
-                        .flags(Map.of(
-                                "bindAddress",
-                                "127.0.0.1",
-                                "listenPort",
-                                Integer.toString(port),
-                                "metricsPort",
-                                "-1",
-                                "dataDir",
-                                directory.resolve("routes").toString()))
-                        .build(),
-                Clock.system());
-        address = "127.0.0.1:" + port;
+        cluster = TestCluster.local(directory).start();
+        cluster.start(Stream.of(names).map(cluster::addBroker).toList());
+        address = cluster.namesrvAddr();
         connect();
-        for (String name : names) {
-            startBroker(name);
-        }
     }
 
+    /** Starts a stopped broker, or adds a new one. */
     void startBroker(String name) throws Exception {
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "brokerName", name,
-                "bindAddress", "127.0.0.1",
-                "listenPort",
-                        ports.computeIfAbsent(name, first -> TestPorts.reserve())
-                                .toString(),
-                "metricsPort", "-1",
-                "namesrvAddr", address,
-                "storePathRootDir", directory.resolve(name).toString(),
-                "mappedFileSizeCommitLog", "16777216",
-                "mappedFileSizeConsumeQueue", "60000",
-                "maxHashSlotNum", "1000",
-                "maxIndexNum", "100000"));
-        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
-        brokers.put(name, Broker.start(BrokerConfig.reader().flags(flags).build(), Clock.system()));
+        cluster.brokerOrNew(name).start();
         await().ignoreExceptions().until(() -> !broker(name).topics().isEmpty());
     }
 
     void stopBroker(String name) {
-        brokers.remove(name).close();
+        cluster.broker(name).stop();
         await().until(() -> admin.brokers().stream()
                 .anyMatch(health ->
                         health.name().equals(name) && health.sendProblem().isPresent()));

@@ -3,6 +3,8 @@ package io.pharos.client.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.nameserver.NameServer;
@@ -141,20 +143,7 @@ class RealServerTest {
     }
 
     private NameServer start(String name, int port, String... settings) throws Exception {
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                Integer.toString(port),
-                "metricsPort",
-                "0",
-                "dataDir",
-                folder.resolve(name).toString()));
-        for (int i = 0; i < settings.length; i += 2) {
-            flags.put(settings[i], settings[i + 1]);
-        }
-        NameServer server =
-                NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system());
+        NameServer server = TestCluster.loneNameServer(folder.resolve(name), "listenPort=" + port, "metricsPort=0").start(Settings.ofPairs(settings));
         servers.add(server);
         return server;
     }

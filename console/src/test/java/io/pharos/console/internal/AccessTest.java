@@ -42,20 +42,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The console must not become a way around the servers' allow lists. */
 @Tag(Tags.INTEGRATION)
 class AccessTest {
-    private static TestCluster cluster;
+    private static ConsoleFixture cluster;
     private static BrokerClient broker;
     private static Console open;
     private static Console withLogin;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        cluster = new TestCluster(directory);
+        cluster = new ConsoleFixture(directory);
         broker = cluster.startBroker("broker-a", Map.of());
         Path users = directory.resolve("users");
         UsersFile.put(users, "olga", Role.OPERATOR, "olgas password");
         UsersFile.put(users, "vera", Role.VIEWER, "veras password");
         open = cluster.startConsole();
-        withLogin = cluster.startConsole(users, Set.of("Console.example"), TestCluster.TIMEOUT);
+        withLogin = cluster.startConsole(users, Set.of("Console.example"), ConsoleFixture.TIMEOUT);
     }
 
     @AfterAll
@@ -67,11 +67,11 @@ class AccessTest {
     @CsvSource({"0.0.0.0, ''", "127.0.0.1, console.example"})
     void reachableConsoleRequiresALogin(String address, String hostName) {
         ConsoleConfig config = new ConsoleConfig(
-                new AdminConfig(cluster.admin.nameServers(), TestCluster.TIMEOUT, null, null),
+                new AdminConfig(cluster.admin.nameServers(), ConsoleFixture.TIMEOUT, null, null),
                 new InetSocketAddress(address, 0),
                 null,
                 hostName.isEmpty() ? Set.of() : Set.of(hostName),
-                TestCluster.TIMEOUT);
+                ConsoleFixture.TIMEOUT);
 
         assertThatThrownBy(() -> Console.bind(config, Clock.system())).hasMessageContaining("requires a login");
     }
@@ -219,7 +219,7 @@ class AccessTest {
 
     @Test
     void serversStillApplyTheirAllowList(@TempDir Path directory) throws Exception {
-        try (TestCluster own = new TestCluster(directory)) {
+        try (ConsoleFixture own = new ConsoleFixture(directory)) {
             BrokerClient guarded = own.startBroker("broker-a", Map.of("operatorAllow", "192.0.2.1"));
 
             String error = new ApiClient(own.startConsole())
@@ -272,7 +272,7 @@ class AccessTest {
 
     private static void awaitEnd(Socket request) throws IOException {
         try {
-            request.setSoTimeout((int) TestCluster.TIMEOUT.toMillis());
+            request.setSoTimeout((int) ConsoleFixture.TIMEOUT.toMillis());
             request.shutdownOutput();
             request.getInputStream().readAllBytes();
         } catch (SocketException refused) {

@@ -31,7 +31,7 @@ class ApiTableTest {
         Map<String, String> written =
                 table.rows().stream().collect(Collectors.toMap(row -> row.split("`", -1)[1], row -> row));
         List<String> rows = new ArrayList<>();
-        try (TestCluster cluster = new TestCluster(directory)) {
+        try (ConsoleFixture cluster = new ConsoleFixture(directory)) {
             Console console = cluster.startConsole();
             ApiClient api = new ApiClient(console);
             assertThat(fieldsOf(api, "POST /topics")).contains("name");

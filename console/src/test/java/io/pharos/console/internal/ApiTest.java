@@ -26,16 +26,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiTest {
-    private static TestCluster cluster;
+    private static ConsoleFixture cluster;
     private static BrokerClient broker;
     private static ApiClient api;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        cluster = new TestCluster(directory);
+        cluster = new ConsoleFixture(directory);
         broker = cluster.startBroker("broker-a", Map.of());
         cluster.createTopic("known", 2);
-        TestCluster.commit(broker, "readers", "known", 0);
+        ConsoleFixture.commit(broker, "readers", "known", 0);
         api = new ApiClient(cluster.startConsole());
     }
 
@@ -111,10 +111,10 @@ class ApiTest {
     @Test
     void tailReturnsEachMessageOnceAndCountsWhatItSkips() throws Exception {
         cluster.createTopic("tailed", 1);
-        TestCluster.send(broker, "tailed", "old");
+        ConsoleFixture.send(broker, "tailed", "old");
         JsonNode first = api.expect(200, "POST", "/topics/tailed/tail", "{}");
         for (int i = 0; i < 105; i++) {
-            TestCluster.send(broker, "tailed", "new " + i);
+            ConsoleFixture.send(broker, "tailed", "new " + i);
         }
 
         JsonNode second = tailAfter(first);
@@ -136,7 +136,7 @@ class ApiTest {
     void listsTruncateBodiesAndALookupByIdDoesNot() throws Exception {
         cluster.createTopic("large", 1);
         String body = "a" + "😀".repeat(10_000);
-        TestCluster.send(broker, "large", body);
+        ConsoleFixture.send(broker, "large", body);
 
         JsonNode listed =
                 api.get("/topics/large/messages?from=1970-01-01T00:00:00Z").at("/messages/0");
@@ -153,11 +153,11 @@ class ApiTest {
     @Test
     void ageIsThatOfTheOldestUnconsumedMessage() throws Exception {
         cluster.createTopic("aging", 2);
-        TestCluster.send(broker, "aging", "consumed");
+        ConsoleFixture.send(broker, "aging", "consumed");
         long before = cluster.admin.clock().wallMillis();
-        TestCluster.send(broker, "aging", "waiting");
+        ConsoleFixture.send(broker, "aging", "waiting");
         long after = cluster.admin.clock().wallMillis();
-        TestCluster.commit(broker, "aging", "aging", 1);
+        ConsoleFixture.commit(broker, "aging", "aging", 1);
 
         long asked = cluster.admin.clock().wallMillis();
         JsonNode queues = api.get("/groups/aging").at("/group/queues");
@@ -171,9 +171,9 @@ class ApiTest {
     @Test
     void resentDeadLettersLeaveTheList() throws Exception {
         cluster.createTopic("failing", 1);
-        MessageId id = TestCluster.send(broker, "failing", "poison");
-        TestCluster.commit(broker, "failing", "failing", 1);
-        TestCluster.makeDeadLetter(broker, "failing", id);
+        MessageId id = ConsoleFixture.send(broker, "failing", "poison");
+        ConsoleFixture.commit(broker, "failing", "failing", 1);
+        ConsoleFixture.makeDeadLetter(broker, "failing", id);
         assertThat(api.get("/groups/failing/dead-letters").findValuesAsText("body"))
                 .containsExactly("poison");
 
@@ -190,7 +190,7 @@ class ApiTest {
 
     @Test
     void changeReportsItsOwnWarnings(@TempDir Path directory) throws Exception {
-        try (TestCluster own = new TestCluster(directory)) {
+        try (ConsoleFixture own = new ConsoleFixture(directory)) {
             own.startBroker("broker-a", Map.of());
             ApiClient console = new ApiClient(own.startConsole());
 
@@ -215,39 +215,39 @@ class ApiTest {
 
     @Test
     void runningDrainCanBeReplacedAndUndone(@TempDir Path directory) throws Exception {
-        try (TestCluster own = new TestCluster(directory)) {
+        try (ConsoleFixture own = new ConsoleFixture(directory)) {
             BrokerClient draining = own.startBroker("broker-a", Map.of());
             own.createTopic("unread", 1);
-            TestCluster.send(draining, "unread", "nobody consumes this");
+            ConsoleFixture.send(draining, "unread", "nobody consumes this");
             ApiClient client = new ApiClient(own.startConsole());
             String path = "/brokers/broker-a/drain";
             client.expect(200, "POST", path, "{'force':true}");
-            await().atMost(TestCluster.TIMEOUT)
+            await().atMost(ConsoleFixture.TIMEOUT)
                     .until(() -> client.get(path).findValuesAsText("kind").contains("unconsumed"));
             client.expect(200, "POST", path, "{'force':true,'ignoreTopics':['unread']}");
-            await().atMost(TestCluster.TIMEOUT)
+            await().atMost(ConsoleFixture.TIMEOUT)
                     .until(() -> client.get(path).at("/status/safeToStop").asBoolean());
             client.expect(200, "POST", path, "{'force':true}");
 
             client.expect(200, "DELETE", path, "");
 
-            await().atMost(TestCluster.TIMEOUT).until(() -> !new TopicRoutes(own.admin).isWriteStopped(draining));
+            await().atMost(ConsoleFixture.TIMEOUT).until(() -> !new TopicRoutes(own.admin).isWriteStopped(draining));
             assertThat(client.get(path)).hasToString("{\"running\":false,\"status\":null,\"problem\":null}");
         }
     }
 
     @Test
     void drainFromElsewhereDoesNotInheritIgnoredTopics(@TempDir Path directory) throws Exception {
-        try (TestCluster own = new TestCluster(directory)) {
+        try (ConsoleFixture own = new ConsoleFixture(directory)) {
             BrokerClient draining = own.startBroker("broker-a", Map.of());
             own.createTopic("unread", 1);
-            TestCluster.send(draining, "unread", "nobody consumes this");
+            ConsoleFixture.send(draining, "unread", "nobody consumes this");
             ApiClient client = new ApiClient(own.startConsole());
             String path = "/brokers/broker-a/drain";
             client.expect(200, "POST", path, "{'force':true,'ignoreTopics':['unread']}");
-            await().atMost(TestCluster.TIMEOUT)
+            await().atMost(ConsoleFixture.TIMEOUT)
                     .until(() -> !client.get(path).get("running").asBoolean());
-            await().atMost(TestCluster.TIMEOUT)
+            await().atMost(ConsoleFixture.TIMEOUT)
                     .until(() -> client.get(path).at("/status/safeToStop").asBoolean());
 
             new StopWrite(draining).resume(Roster.read(draining.client()));
@@ -261,10 +261,10 @@ class ApiTest {
     @Test
     @Tag(Tags.SOAK)
     void stuckQueueHasItsReason(@TempDir Path directory) throws Exception {
-        try (TestCluster own = new TestCluster(directory)) {
+        try (ConsoleFixture own = new ConsoleFixture(directory)) {
             BrokerClient strict = own.startBroker("broker-a", Map.of("stuckQueueSeconds", "30"));
             own.createTopic("orders", 1);
-            TestCluster.send(strict, "orders", "waiting");
+            ConsoleFixture.send(strict, "orders", "waiting");
             own.join(strict, "billing", "idle@1", "orders");
             ApiClient client = new ApiClient(own.startConsole());
 
@@ -278,19 +278,19 @@ class ApiTest {
 
     @Test
     void frozenBrokerIsMarkedAndItsFiguresAreUnknown(@TempDir Path directory) throws Exception {
-        try (TestCluster own = new TestCluster(directory);
+        try (ConsoleFixture own = new ConsoleFixture(directory);
                 ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             BrokerClient master = own.startBroker("broker-a", Map.of());
             own.createTopic("orders", 1);
-            TestCluster.send(master, "orders", "x");
-            TestCluster.commit(master, "billing", "orders", 0);
+            ConsoleFixture.send(master, "orders", "x");
+            ConsoleFixture.commit(master, "billing", "orders", 0);
             new FenceAdmin(own.admin).set("broker-a", null, "maintenance", null);
             own.register("broker-a", 1, own.startUnregisteredBroker("empty", Map.of()));
             own.register("broker-z", 0, "127.0.0.1:" + frozen.getLocalPort());
             ApiClient client = new ApiClient(own.startConsole(null, Set.of(), Duration.ofSeconds(1)));
 
             // On a loaded machine, a healthy server can miss the probe timeout too.
-            await().atMost(TestCluster.TIMEOUT).untilAsserted(() -> {
+            await().atMost(ConsoleFixture.TIMEOUT).untilAsserted(() -> {
                 JsonNode groups = client.get("/groups");
                 assertThat(groups.findValuesAsText("target")).containsExactly("broker-z");
                 assertThat(groups.at("/failures/0/detail").asText()).contains("unresponsive");

@@ -55,7 +55,7 @@ class BrowserTest {
     private static Browser browser;
 
     private final List<String> problems = new ArrayList<>();
-    private TestCluster cluster;
+    private ConsoleFixture cluster;
     private BrokerClient broker;
     private String url;
     private Page page;
@@ -69,7 +69,7 @@ class BrowserTest {
                 .launch(new BrowserType.LaunchOptions()
                         .setExecutablePath(chromium())
                         .setArgs(List.of("--disable-gpu", "--disable-quic")));
-        PlaywrightAssertions.setDefaultAssertionTimeout((double) TestCluster.TIMEOUT.toMillis());
+        PlaywrightAssertions.setDefaultAssertionTimeout((double) ConsoleFixture.TIMEOUT.toMillis());
     }
 
     private static Path chromium() {
@@ -91,11 +91,11 @@ class BrowserTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        cluster = new TestCluster(directory);
+        cluster = new ConsoleFixture(directory);
         broker = cluster.startBroker("broker-a", Map.of());
         url = cluster.startConsole().url();
         page = browser.newPage(new Browser.NewPageOptions().setLocale("en-US"));
-        page.setDefaultTimeout((double) TestCluster.TIMEOUT.toMillis());
+        page.setDefaultTimeout((double) ConsoleFixture.TIMEOUT.toMillis());
         page.onPageError(problems::add);
         page.onConsoleMessage(message -> {
             boolean refusedInput =
@@ -203,7 +203,7 @@ class BrowserTest {
     void setsAKeyLimitAndSkipsTheMessageThatBlocksAKey() {
         cluster.createTopic("orders", 1);
         for (String key : List.of("first", "<b>second", "<b>second")) {
-            TestCluster.send(
+            ConsoleFixture.send(
                     broker, "orders", 0, new byte[] {'x'}, MessageProperties.format(Map.of(PopMode.ORDERING_KEY, key)));
         }
         open("/groups");
@@ -232,11 +232,11 @@ class BrowserTest {
     @Test
     void showsLagResetsAfterAPreviewAndResendsDeadLetters() {
         cluster.createTopic("orders", 1);
-        MessageId first = TestCluster.send(broker, "orders", "poison");
-        TestCluster.send(broker, "orders", "two");
-        TestCluster.send(broker, "orders", "three");
-        TestCluster.commit(broker, "billing", "orders", 1);
-        TestCluster.makeDeadLetter(broker, "billing", first);
+        MessageId first = ConsoleFixture.send(broker, "orders", "poison");
+        ConsoleFixture.send(broker, "orders", "two");
+        ConsoleFixture.send(broker, "orders", "three");
+        ConsoleFixture.commit(broker, "billing", "orders", 1);
+        ConsoleFixture.makeDeadLetter(broker, "billing", first);
 
         open("/");
         assertThat(figure("Consumer lag")).hasText("2messages");
@@ -284,11 +284,11 @@ class BrowserTest {
     void sortsGroupsAndPagesThroughFilteredMessages() {
         cluster.createTopic("orders", 1);
         for (int i = 0; i < 120; i++) {
-            TestCluster.send(broker, "orders", (i % 2 == 0 ? "paid-" : "open-") + i);
+            ConsoleFixture.send(broker, "orders", (i % 2 == 0 ? "paid-" : "open-") + i);
         }
-        TestCluster.commit(broker, "audit", "orders", 120);
-        TestCluster.commit(broker, "billing", "orders", 100);
-        TestCluster.commit(broker, "shipping", "orders", 0);
+        ConsoleFixture.commit(broker, "audit", "orders", 120);
+        ConsoleFixture.commit(broker, "billing", "orders", 100);
+        ConsoleFixture.commit(broker, "shipping", "orders", 0);
         open("/groups");
         field("Sort by").selectOption("lag");
         assertThat(page.locator("a.name")).hasText(new String[] {"shipping", "billing", "audit"});
@@ -326,8 +326,8 @@ class BrowserTest {
     @Test
     void repairsABacklogAfterPreviews() {
         cluster.createTopic("orders", 1);
-        List.of("one", "poison", "three").forEach(body -> TestCluster.send(broker, "orders", body));
-        TestCluster.commit(broker, "billing", "orders", 3);
+        List.of("one", "poison", "three").forEach(body -> ConsoleFixture.send(broker, "orders", body));
+        ConsoleFixture.commit(broker, "billing", "orders", 3);
         Locator dialog = page.locator("dialog");
         Locator submit = dialog.locator("button[type=submit]");
 
@@ -360,7 +360,7 @@ class BrowserTest {
         open("/topics/orders");
         button("Purge").click();
         assertThat(dialog).containsText("Messages removed for all groups: 3.");
-        TestCluster.send(broker, "orders", "after the preview");
+        ConsoleFixture.send(broker, "orders", "after the preview");
         submit.click();
         assertThat(field("Name")).hasAttribute("aria-invalid", "true");
         field("Name").fill("orders");
@@ -372,8 +372,8 @@ class BrowserTest {
     void drainsABrokerAndUndoesIt() throws Exception {
         cluster.startBroker("broker-b", Map.of());
         cluster.createTopic("orders", 1);
-        TestCluster.send(broker, "orders", "one");
-        TestCluster.commit(broker, "billing", "orders", 0);
+        ConsoleFixture.send(broker, "orders", "one");
+        ConsoleFixture.commit(broker, "billing", "orders", 0);
 
         open("/brokers/broker-a/drain");
         button("Start drain").click();
@@ -393,7 +393,7 @@ class BrowserTest {
     @Test
     void lowersARetentionAfterAPreviewAndShowsTheStorage() {
         cluster.createTopic("orders", 1);
-        TestCluster.send(broker, "orders", "an order");
+        ConsoleFixture.send(broker, "orders", "an order");
         open("/topics/orders");
         button("Edit").click();
         field("Set attributes").fill("reserve.time=6");
@@ -419,7 +419,7 @@ class BrowserTest {
     @Test
     void markupStaysText() {
         cluster.createTopic("orders", 1);
-        TestCluster.send(broker, "orders", 0, MARKUP.getBytes(UTF_8), "KEYS\u0001" + MARKUP + "\u0002");
+        ConsoleFixture.send(broker, "orders", 0, MARKUP.getBytes(UTF_8), "KEYS\u0001" + MARKUP + "\u0002");
         cluster.join(broker, "billing", MARKUP, "orders");
 
         open("/messages?topic=orders");
@@ -436,7 +436,7 @@ class BrowserTest {
     @Test
     void unreachableBrokerIsMarkedAndLagIsUnknown() {
         cluster.createTopic("orders", 1);
-        TestCluster.commit(broker, "billing", "orders", 0);
+        ConsoleFixture.commit(broker, "billing", "orders", 0);
         cluster.register("broker-z", 0, "127.0.0.1:" + TestPorts.reserve());
 
         open("/");
@@ -466,7 +466,7 @@ class BrowserTest {
     void viewerLogsInAndUsesKeyboardLanguageAndTheme(@TempDir Path directory) throws Exception {
         Path users = directory.resolve("users");
         UsersFile.put(users, "vera", Role.VIEWER, "veras password");
-        url = cluster.startConsole(users, Set.of(), TestCluster.TIMEOUT).url();
+        url = cluster.startConsole(users, Set.of(), ConsoleFixture.TIMEOUT).url();
 
         open("/");
         field("User name").fill("vera");
@@ -506,7 +506,7 @@ class BrowserTest {
     @Test
     void managesAUserItsRightsAndItsQuota(@TempDir Path directory) throws Exception {
         cluster.close();
-        cluster = new TestCluster(directory);
+        cluster = new ConsoleFixture(directory);
         cluster.startSecuredBroker("secured");
         url = cluster.startConsoleAs("root").url();
         Locator dialog = page.locator("dialog");

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** A drain has made a master read-only, and that master is now registered as a slave. */
 @Tag(Tags.INTEGRATION)
 class DrainAfterFailoverTest {
-    private TestCluster cluster;
+    private ConsoleFixture cluster;
     private BrokerClient formerMaster;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        cluster = new TestCluster(directory);
+        cluster = new ConsoleFixture(directory);
         cluster.startBroker("broker-a", Map.of());
         String address = cluster.startUnregisteredBroker("former", Map.of());
         formerMaster = new BrokerClient(cluster.admin, new BrokerRef("DefaultCluster", "broker-a", address, List.of()));

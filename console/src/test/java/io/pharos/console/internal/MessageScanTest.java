@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MessageScanTest {
     @Test
     void pagesOfTwoBrokersHaveEachMatchOnceInBothDirections(@TempDir Path directory) throws Exception {
-        try (TestCluster cluster = new TestCluster(directory)) {
+        try (ConsoleFixture cluster = new ConsoleFixture(directory)) {
             List<BrokerClient> brokers =
                     List.of(cluster.startBroker("a", Map.of()), cluster.startBroker("b", Map.of()));
             cluster.createTopic("T", 3);
@@ -25,7 +25,7 @@ class MessageScanTest {
             List<String> wanted = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
                 String tag = random.nextBoolean() ? "paid" : "open";
-                TestCluster.send(
+                ConsoleFixture.send(
                         brokers.get(random.nextInt(2)),
                         "T",
                         random.nextInt(3),

@@ -18,20 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 class OutageTest {
     private static final String RESET = "/groups/billing/reset";
 
-    private TestCluster cluster;
+    private ConsoleFixture cluster;
     private BrokerClient first;
     private BrokerClient second;
     private ApiClient api;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        cluster = new TestCluster(directory);
+        cluster = new ConsoleFixture(directory);
         first = cluster.startBroker("a", Map.of());
         second = cluster.startBroker("b", Map.of());
         cluster.createTopic("orders", 1);
         for (BrokerClient broker : List.of(first, second)) {
-            TestCluster.send(broker, "orders", "old");
-            TestCluster.commit(broker, "billing", "orders", 0);
+            ConsoleFixture.send(broker, "orders", "old");
+            ConsoleFixture.commit(broker, "billing", "orders", 0);
         }
         api = new ApiClient(cluster.startConsole());
     }
@@ -43,7 +43,7 @@ class OutageTest {
 
     @Test
     void resetSkipsOnlyWhatItsPreviewCounted() throws Exception {
-        TestCluster.send(first, "orders", "after the preview");
+        ConsoleFixture.send(first, "orders", "after the preview");
 
         assertThat(api.expect(409, "POST", RESET, "{'topic':'orders','to':'latest','previewed':{'a':[1]}}")
                         .get("error")
@@ -61,8 +61,8 @@ class OutageTest {
         String topicId = api.get("/topics/orders/purge").get("topicId").asText();
         api.expect(200, "DELETE", "/topics/orders", "");
         cluster.createTopic("orders", 1);
-        TestCluster.send(first, "orders", "new");
-        TestCluster.commit(first, "billing", "orders", 0);
+        ConsoleFixture.send(first, "orders", "new");
+        ConsoleFixture.commit(first, "billing", "orders", 0);
 
         api.expect(409, "POST", "/topics/orders/purge", "{'previewed':{'a':[1],'b':[1]},'topicId':'" + topicId + "'}");
         api.expect(
@@ -78,7 +78,7 @@ class OutageTest {
     @Test
     void deadGroupIsNamedAndMakesTheTotalLagUnknown() throws Exception {
         cluster.stopBroker("b");
-        await().atMost(TestCluster.TIMEOUT)
+        await().atMost(ConsoleFixture.TIMEOUT)
                 .until(() -> !Roster.read(cluster.admin).missing(Scope.ALL).isEmpty());
 
         for (String path : List.of(

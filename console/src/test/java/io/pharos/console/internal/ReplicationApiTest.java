@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicationApiTest {
     @Test
     void showsAFailedRestartWithItsCause(@TempDir Path directory) throws Exception {
-        try (TestCluster cluster = new TestCluster(directory)) {
+        try (ConsoleFixture cluster = new ConsoleFixture(directory)) {
             cluster.startBroker("broker-a", Map.of());
             ServerAction failing = server -> CompletableFuture.failedFuture(new IOException("no such unit"));
             RollingRestart restart = new RollingRestart(

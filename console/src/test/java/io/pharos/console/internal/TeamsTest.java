@@ -49,14 +49,14 @@ class TeamsTest {
     @TempDir
     private Path directory;
 
-    private TestCluster cluster;
+    private ConsoleFixture cluster;
     private Console console;
     private ApiClient root;
     private BrokerClient broker;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(directory);
+        cluster = new ConsoleFixture(directory);
         Path credentials = Files.writeString(
                 directory.resolve("credentials.json"),
                 "{\"credentials\":[{\"accessKey\":\"peers\",\"secretKey\":\"peers-secret\"}]}");
@@ -80,9 +80,9 @@ class TeamsTest {
             grant(team, "Topic:%DLQ%" + team + "-*", "All");
             grant(team, "Group:TOOLS_CONSUMER", "Sub");
             root.expect(200, "POST", "/topics", "{'name':'%s-orders','queues':1}".formatted(team));
-            MessageId id = TestCluster.send(broker, team + "-orders", "body of " + team);
-            TestCluster.commit(broker, team + "-billing", team + "-orders", 0);
-            TestCluster.makeDeadLetter(broker, team + "-billing", id);
+            MessageId id = ConsoleFixture.send(broker, team + "-orders", "body of " + team);
+            ConsoleFixture.commit(broker, team + "-billing", team + "-orders", 0);
+            ConsoleFixture.makeDeadLetter(broker, team + "-billing", id);
         }
     }
 
@@ -213,7 +213,7 @@ class TeamsTest {
                 new BrokerClient(cluster.admin.actingAs(new Credential("shop", "shop-secret")), broker.ref());
         grant("shop", "Topic:blind", "Create");
         root.expect(200, "POST", "/topics", "{'name':'blind','queues':1}");
-        TestCluster.commit(broker, "bank-reports", "shop-orders", 0);
+        ConsoleFixture.commit(broker, "bank-reports", "shop-orders", 0);
 
         assertThat(shop.topics())
                 .containsKeys("shop-orders", "blind")
@@ -265,10 +265,10 @@ class TeamsTest {
                     "{'name':'%s','attributes':['lite.bind.topic=bank-chats']}".formatted(group));
         }
         grant("shop", "Topic:bank-chats", "Pub,Sub");
-        TestCluster.makeDeadLetter(
+        ConsoleFixture.makeDeadLetter(
                 broker,
                 "shop-gateways",
-                TestCluster.send(broker, "bank-chats", 0, new byte[1], "__LITE_TOPIC\1alice\2"));
+                ConsoleFixture.send(broker, "bank-chats", 0, new byte[1], "__LITE_TOPIC\1alice\2"));
         assertThat(shop.get("/groups").toString()).contains("shop-billing", "shop-gateways", "\"failures\":[]");
         assertThat(body(shop, "POST", "/groups/shop-gateways/dead-letters/resend"))
                 .contains("no permission");
@@ -324,7 +324,7 @@ class TeamsTest {
         Process nginx = startNginx("listen " + address + "; proxy_bind " + PROXY + ";" + location);
         try {
             ApiClient api = new ApiClient("http://" + address);
-            await().atMost(TestCluster.TIMEOUT)
+            await().atMost(ConsoleFixture.TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> api.send("GET", "/", "").statusCode() == 401);
             assertThat(through(api, "shop", "/topics")).contains("shop-orders").doesNotContain("bank");

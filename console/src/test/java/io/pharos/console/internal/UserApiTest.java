@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UserApiTest {
     @Test
     void consoleHasOnlyTheRightsOfItsCredentialAndShowsNoSecret(@TempDir Path directory) throws Exception {
-        try (TestCluster cluster = new TestCluster(directory);
+        try (ConsoleFixture cluster = new ConsoleFixture(directory);
                 LogLines audit = new LogLines("audit")) {
             cluster.startSecuredBroker("a");
             ApiClient root = new ApiClient(cluster.startConsoleAs("root"));

@@ -3,6 +3,9 @@ package io.pharos.console.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testcluster.Users;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
@@ -48,27 +51,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A name server, brokers and consoles in this process. */
-final class TestCluster implements AutoCloseable {
+/** Consoles on a cluster with one name server, and the topics, messages and members that they show. */
+final class ConsoleFixture implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     final AdminClient admin;
-    private final Path directory;
-    private final NameServer nameServer;
+    private final TestCluster servers;
     private final AdminConfig config;
     private final Deque<Runnable> cleanup = new ArrayDeque<>();
-    private final Map<String, Runnable> brokerStops = new HashMap<>();
 
-    TestCluster(Path directory) throws Exception {
-        this.directory = directory;
-        Map<String, String> flags = Map.of(
-                "bindAddress", "127.0.0.1",
-                "listenPort", "0",
-                "metricsPort", "-1",
-                "dataDir", directory.resolve("nameserver").toString());
-        nameServer = NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system());
-        cleanup.push(nameServer::close);
-        config = new AdminConfig(List.of(nameServer.address()), TIMEOUT, null, null);
+    ConsoleFixture(Path directory) throws Exception {
+        servers = TestCluster.local(directory)
+                .brokerSettings("mappedFileSizeCommitLog=8388608", "permissionGraceSeconds=0")
+                .start();
+        cleanup.push(servers::close);
+        config = new AdminConfig(servers.nameServerAddresses(), TIMEOUT, null, null);
         admin = newClient();
     }
 
@@ -79,7 +76,7 @@ final class TestCluster implements AutoCloseable {
     /** A console that signs as a user, whose secret is its name and "-secret". */
     Console startConsoleAs(String user) throws IOException {
         return startConsole(
-                new AdminConfig(config.nameServers(), TIMEOUT, null, new Credential(user, user + "-secret")),
+                new AdminConfig(config.nameServers(), TIMEOUT, null, Users.credential(user)),
                 null,
                 Set.of(),
                 TIMEOUT);
@@ -89,7 +86,7 @@ final class TestCluster implements AutoCloseable {
     Console startSharedConsole(Path users, String proxies) throws IOException {
         Console console = Console.bind(
                 new ConsoleConfig(
-                        config.signedBy(new Credential("servers", "servers-secret")),
+                        config.signedBy(Users.SERVERS),
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         users,
                         Set.of(),
@@ -109,13 +106,7 @@ final class TestCluster implements AutoCloseable {
 
     BrokerClient startSecuredBroker(String name, Map<String, String> settings) throws Exception {
         Map<String, String> all = new HashMap<>(settings);
-        all.putAll(Map.of(
-                "authenticationEnabled",
-                "true",
-                "authorizationEnabled",
-                "true",
-                "initAuthenticationUser",
-                "{\"username\":\"root\",\"password\":\"root-secret\"}"));
+        all.putAll(Settings.parse(Users.ACCESS_CONTROL));
         return startBroker(name, all);
     }
 
@@ -138,43 +129,19 @@ final class TestCluster implements AutoCloseable {
         return startConsole(null, Set.of(), TIMEOUT);
     }
 
+    /** Starts a broker, or restarts it with its store. */
     BrokerClient startBroker(String name, Map<String, String> settings) throws Exception {
-        Map<String, String> all = new HashMap<>(settings);
-        all.put("namesrvAddr", nameServer.address());
-        startUnregisteredBroker(name, all);
-        await().atMost(TIMEOUT)
-                .until(() -> Roster.read(admin).brokers().stream()
-                        .anyMatch(broker -> broker.name().equals(name)));
+        servers.brokerOrNew(name).start(Settings.of(settings));
         return Roster.read(admin).broker(name);
     }
 
     /** Returns its address. */
     String startUnregisteredBroker(String name, Map<String, String> settings) throws Exception {
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress", "127.0.0.1",
-                "brokerIP1", "127.0.0.1",
-                "listenPort", Integer.toString(TestPorts.reserve()),
-                "metricsPort", "-1",
-                "brokerName", name,
-                "storePathRootDir", directory.resolve(name).toString(),
-                "mappedFileSizeCommitLog", "8388608",
-                "mappedFileSizeConsumeQueue", "20000",
-                "diskMaxUsedSpaceRatio", "95",
-                "permissionGraceSeconds", "0"));
-        flags.put(BusyMachine.WRITE_TIMEOUT_KEY, BusyMachine.WRITE_TIMEOUT);
-        flags.putAll(Map.of("maxHashSlotNum", "1000", "maxIndexNum", "40000"));
-        flags.putAll(settings);
-        Broker broker = Broker.start(BrokerConfig.reader().flags(flags).build(), Clock.system());
-        Runnable stop = broker::close;
-        cleanup.push(stop);
-        brokerStops.put(name, stop);
-        return broker.address();
+        return servers.addBroker(name, "namesrvAddr=").start(Settings.of(settings)).address();
     }
 
     void stopBroker(String name) {
-        Runnable stop = brokerStops.remove(name);
-        cleanup.remove(stop);
-        stop.run();
+        servers.broker(name).stop();
     }
 
     /** Tells the name server that a broker runs at an address. */
@@ -183,7 +150,7 @@ final class TestCluster implements AutoCloseable {
                 RegistrationCodec.encodePlain(new Registration(new DataVersion(0, 1, 1), Map.of(), Map.of(), null), 0);
         newClient()
                 .call(
-                        nameServer.address(),
+                        servers.namesrvAddr(),
                         new RegisterBroker(
                                 name,
                                 address,
