@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.PharosAdmin;
+import io.pharos.app.fixture.ServerProcess;
 import io.pharos.client.PharosClient;
 import io.pharos.client.message.Message;
 import io.pharos.suite.internal.Tags;

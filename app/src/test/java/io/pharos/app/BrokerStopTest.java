@@ -2,6 +2,7 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.app.fixture.ServerProcess;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.Broker;

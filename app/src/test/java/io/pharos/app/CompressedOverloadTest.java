@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.app.fixture.ServerProcess;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.protocol.broker.CreateTopic;

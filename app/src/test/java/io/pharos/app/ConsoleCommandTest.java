@@ -9,6 +9,8 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.app.fixture.OperatedCluster;
+import io.pharos.app.fixture.ServerProcess;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
 import io.pharos.console.internal.Console;
@@ -65,7 +67,7 @@ class ConsoleCommandTest {
 
     @Test
     void servesTheGivenCluster() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 1)) {
+        try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
             cluster.startBroker("broker-a");
 
             assertThat(serveAndQuery("console --listen 0 -n " + cluster.addresses()))
@@ -140,7 +142,7 @@ class ConsoleCommandTest {
     private int run(String input, String line) {
         Environment environment =
                 new Environment(Map.of(), new ByteArrayInputStream(input.getBytes(UTF_8)), false, false);
-        return Main.run(environment, new PrintWriter(output, true), new PrintWriter(output, true), line.split(" ", -1));
+        return Cli.run(environment, new PrintWriter(output, true), new PrintWriter(output, true), line.split(" ", -1));
     }
 
     /** Runs a command in its own process until the console at the printed URL reports the broker. Returns its output. */

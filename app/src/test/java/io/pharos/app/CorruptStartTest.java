@@ -2,6 +2,7 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.app.fixture.ServerProcess;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.frame.Command;
@@ -20,6 +19,7 @@ import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RemotingServer;
 import io.pharos.remoting.RemotingServerConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,16 +55,7 @@ class ExplainCommandTest {
     @BeforeEach
     void start() throws Exception {
         client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
-        server = NameServer.start(
-                NameServerConfig.reader()
-                        .flags(Map.of(
-                                "bindAddress", "127.0.0.1",
-                                "listenPort", "0",
-                                "metricsPort", "-1",
-                                "clientAllow", "127.0.0.0/8",
-                                "dataDir", directory.toString()))
-                        .build(),
-                Clock.system());
+        server = TestCluster.loneNameServer(directory).start("clientAllow=127.0.0.0/8");
     }
 
     @AfterEach
@@ -78,17 +69,8 @@ class ExplainCommandTest {
     void aRequestIsSignedWithTheCredentialOfAFile() throws Exception {
         Path one = credentials("one.json", "{\"credentials\": [{\"accessKey\": \"me\", \"secretKey\": \"x\"}]}");
         server.close();
-        server = NameServer.start(
-                NameServerConfig.reader()
-                        .flags(Map.of(
-                                "bindAddress", "127.0.0.1",
-                                "listenPort", "0",
-                                "metricsPort", "-1",
-                                "clientSigned", "true",
-                                "credentialsFile", one.toString(),
-                                "dataDir", directory.resolve("signed").toString()))
-                        .build(),
-                Clock.system());
+        server = TestCluster.loneNameServer(directory.resolve("signed"))
+                .start("clientSigned=true", "credentialsFile=" + one);
 
         assertThat(explain("orders").err()).contains("it is not signed, and clientSigned=true");
         assertThat(explain("orders", "--credentials", one.toString()).out()).startsWith("orders: not found");

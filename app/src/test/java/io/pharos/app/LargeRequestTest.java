@@ -2,6 +2,7 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.app.fixture.ServerProcess;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FrameCodec;

@@ -16,13 +16,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.pharos.testcluster.NameServerNode;
-import io.pharos.testcluster.Users;
-import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.HeartBeat;
@@ -47,15 +43,15 @@ import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
-import io.pharos.testkit.TestPorts;
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.TestCluster;
+import io.pharos.testcluster.Users;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -264,8 +260,10 @@ class AccessSeamsTest {
     @Test
     void controllerWithAuthenticationNeedsAServerOrARight() throws Exception {
         rig = new AccessRig(directory, false);
-        try (TestCluster secured = TestCluster.local(directory.resolve("secured")).controllers()
-                .nameServerSettings("authenticationEnabled=true", Users.SERVER_CREDENTIAL).start()) {
+        try (TestCluster secured = TestCluster.local(directory.resolve("secured"))
+                .controllers()
+                .nameServerSettings("authenticationEnabled=true", Users.SERVER_CREDENTIAL)
+                .start()) {
             String controller = secured.nameServer(1).controllerAddress();
             rig.addTeam(rig.start(0, "namesrvAddr", secured.namesrvAddr()), "app");
             Function<Request, String> ask =

@@ -3,23 +3,18 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.NameServerNode;
-import io.pharos.testcluster.TestCluster;
-import io.pharos.base.Clock;
-import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.internal.replication.ReplicaProof;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,8 +37,8 @@ class AddressesTest {
     @AfterEach
     void stop() throws Exception {
         if (controllers != null) {
- controllers.close();
- }
+            controllers.close();
+        }
         group.close();
         for (PortMapper mapper : mappers) {
             mapper.close();
@@ -108,8 +103,13 @@ class AddressesTest {
     @Test
     void oneControllerAddressIsEnough() throws Exception {
         group = new GroupRig(folder, false);
-        controllers = TestCluster.local(folder.resolve("controllers")).nameServers(3).controllers().start();
-        List<String> addresses = controllers.nameServers().stream().map(NameServerNode::controllerAddress).toList();
+        controllers = TestCluster.local(folder.resolve("controllers"))
+                .nameServers(3)
+                .controllers()
+                .start();
+        List<String> addresses = controllers.nameServers().stream()
+                .map(NameServerNode::controllerAddress)
+                .toList();
         int leader = await().until(() -> leader(addresses), number -> number >= 0);
         Broker first = replica(1, addresses.get((leader + 1) % 3));
         Broker second = replica(2, addresses.get(leader));

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.broker.client.ClientCalls;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GetConsumerConnectionList;
@@ -30,6 +28,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.protocol.route.RouteCodec;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.LogLines;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -354,7 +353,8 @@ class BrokerTest {
     }
 
     private NameServer nameServer(String port) throws Exception {
-        return TestCluster.loneNameServer(Files.createTempDirectory(folder, "nameserver")).start("listenPort=" + port);
+        return TestCluster.loneNameServer(Files.createTempDirectory(folder, "nameserver"))
+                .start("listenPort=" + port);
     }
 
     @Test

@@ -3,16 +3,6 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.SkippingClock;
-import io.pharos.testcluster.ClusterBuilder;
-import io.pharos.testcluster.NameServerNode;
-import io.pharos.testcluster.BrokerNode;
-import io.pharos.testcluster.Settings;
-import io.pharos.testcluster.TestCluster;
-import io.pharos.base.Clock;
-import io.pharos.broker.config.BrokerConfig;
-import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.GetBrokerHaStatus;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.PullMessage;
@@ -26,7 +16,12 @@ import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.namesrv.GetBrokerMemberGroup;
 import io.pharos.protocol.route.BrokerMemberGroup;
 import io.pharos.protocol.route.KvTable;
-import io.pharos.testkit.TestPorts;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.ClusterBuilder;
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.SkippingClock;
+import io.pharos.testcluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -41,7 +36,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /** Raw requests and faults for the numbered brokers of one group, which share a name server. */
 final class GroupRig implements AutoCloseable {
@@ -117,7 +111,8 @@ final class GroupRig implements AutoCloseable {
     /** Waits until the name server has a broker as the master of its group. */
     Broker registered(Broker master) {
         await().untilAsserted(() -> assertThat(BrokerMemberGroup.decode(rig.asking(
-                                        nameServer().address(), new GetBrokerMemberGroup("DefaultCluster", master.name()))
+                                        nameServer().address(),
+                                        new GetBrokerMemberGroup("DefaultCluster", master.name()))
                                 .join()
                                 .body())
                         .addresses())

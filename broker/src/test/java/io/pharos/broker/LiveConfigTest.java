@@ -3,16 +3,14 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.TestCluster;
-import io.pharos.base.Clock;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.RouteCodec;
+import io.pharos.testcluster.TestCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

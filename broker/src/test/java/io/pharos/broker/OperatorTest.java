@@ -3,14 +3,11 @@ package io.pharos.broker;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.testcluster.TestCluster;
-import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.handler.TopicHandlers;
 import io.pharos.broker.handler.internal.feature.SettingsFeature;
 import io.pharos.broker.send.SendHandlers;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.CleanUp;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateGroups;
@@ -28,6 +25,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.frame.SerializeType;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.LogLines;
 import io.pharos.testkit.ManualClock;
 import java.io.DataInputStream;
@@ -203,7 +201,8 @@ class OperatorTest {
                 folder.resolve("credentials.json"),
                 "{\"credentials\": [{\"accessKey\": \"b\", \"secretKey\": \"hush\", \"planes\": [\"broker\"]}]}");
         Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
-        try (NameServer server = TestCluster.loneNameServer(folder.resolve("nameserver")).start("brokerSigned=true", "credentialsFile=" + credentials)) {
+        try (NameServer server = TestCluster.loneNameServer(folder.resolve("nameserver"))
+                .start("brokerSigned=true", "credentialsFile=" + credentials)) {
             Broker broker = rig.broker(
                     folder.resolve("broker"),
                     "namesrvAddr",

@@ -57,6 +57,11 @@ class StoredFormatsTest {
                 - Clock.system().wallMillis());
         try (GroupRig started = new GroupRig(directory, true)) {
             group = started;
+            group.nameServer()
+                    .restart(
+                            "dataDir=" + directory.resolve("nameserver"),
+                            "controllerDLegerSelfId=n0",
+                            "controllerDLegerPeers=n0-" + group.controller());
             group.setClockAhead(toWritten.plusSeconds(1));
             // In this order, an empty controller would give each replica the other's id.
             Broker second = group.start(2, SETTINGS);

@@ -61,28 +61,44 @@ public final class BrokerGroup {
         int number = replicas(region).size() + 1;
         String host = name + (region.isEmpty() ? "" : "-" + region) + "-" + number;
         BrokerNode node = cluster.addBroker(host, region, List.of("brokerName=" + name));
-        node.set(settings);
         replicas.add(node);
         if (roles == Roles.ELECTED) {
             node.enableControllerMode();
-        } else if (replicas.size() > 1) {
-            node.set("brokerRole=SLAVE", "brokerId=" + (replicas.size() - 1));
-        }
-        if (!region.isEmpty() && roles == Roles.ELECTED) {
-            node.set("mirrorRegion=" + region);
-            if (!region.equals(cluster.regions().get(0))) {
-                node.set("mirrorStandby=true");
+            if (!region.isEmpty()) {
+                configureMirroring(node);
             }
-            String hosts =
-                    replicas.stream().map(each -> each.host().ip()).distinct().collect(Collectors.joining(";"));
-            replicas.forEach(each -> each.set("haAllow=" + hosts));
+        }
+        node.set(settings);
+        if (roles == Roles.FIXED && replicas.size() > 1) {
+            node.set("brokerRole=SLAVE", "brokerId=" + (replicas.size() - 1));
         }
         return node;
     }
 
+    private void configureMirroring(BrokerNode added) {
+        added.set("mirrorRegion=" + added.region());
+        if (!added.region().equals(cluster.regions().get(0))) {
+            added.set("mirrorStandby=true");
+        }
+        String earlierHosts = hostsOf(replicas.subList(0, replicas.size() - 1));
+        replicas.stream()
+                // A replica keeps a list that the test has set.
+                .filter(node -> node == added || node.setting("haAllow").equals(earlierHosts))
+                .forEach(node -> node.set("haAllow=" + hostsOf(replicas)));
+    }
+
+    private static String hostsOf(List<BrokerNode> nodes) {
+        return nodes.stream().map(node -> node.host().ip()).distinct().collect(Collectors.joining(";"));
+    }
+
     /** Starts the replicas of a new group in turn, so that the first is the master and replica N has the id N. */
     public BrokerGroup start() throws Exception {
-        for (int i = 0; i < replicas.size(); i++) {
+        return start(replicas.size());
+    }
+
+    /** The same for only the first replicas. */
+    public BrokerGroup start(int count) throws Exception {
+        for (int i = 0; i < count; i++) {
             if (i >= 2) {
                 // A master that has had no slave in sync for 3 s loses its role if two other replicas run.
                 awaitHealthy();

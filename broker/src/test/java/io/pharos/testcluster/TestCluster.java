@@ -1,10 +1,10 @@
 package io.pharos.testcluster;
 
-import java.util.Optional;
 import io.pharos.testcluster.BrokerGroup.Roles;
 import io.pharos.testcluster.ClusterBuilder.Layout;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -149,7 +149,7 @@ public final class TestCluster implements AutoCloseable {
 
     void startGroups() {
         backend.runAll(groups.stream()
-                .map(group -> starting("group " + group.name(), group::start))
+                .map(group -> starting("group " + group.name(), () -> group.start()))
                 .toList());
     }
 
@@ -178,7 +178,8 @@ public final class TestCluster implements AutoCloseable {
 
     /** Finds a broker by the name of its host. */
     public BrokerNode broker(String name) {
-        return findBroker(name).orElseThrow(() -> new IllegalArgumentException("no broker " + name + " among " + brokers));
+        return findBroker(name)
+                .orElseThrow(() -> new IllegalArgumentException("no broker " + name + " among " + brokers));
     }
 
     /** Finds a broker by the name of its host, or adds it. */

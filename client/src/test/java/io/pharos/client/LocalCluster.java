@@ -3,28 +3,19 @@ package io.pharos.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.RawClient;
-import io.pharos.testcluster.Settings;
-import io.pharos.testcluster.TestCluster;
-import io.pharos.base.Clock;
-import io.pharos.base.EventLoop;
 import io.pharos.broker.Broker;
-import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.TopicConfig;
-import io.pharos.remoting.RemotingClient;
-import io.pharos.remoting.RemotingClientConfig;
-import io.pharos.testkit.BusyMachine;
-import io.pharos.testkit.TestPorts;
+import io.pharos.testcluster.RawClient;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 
 /** Topics, offsets and clients on a name server and one broker. */
@@ -40,7 +31,12 @@ final class LocalCluster implements AutoCloseable {
                 .brokerSettings(Settings.of(sharedSettings))
                 .start();
         nameServer = servers.nameServer(1).server();
-        servers.addBroker("broker", "brokerName=a", "mappedFileSizeCommitLog=16777216", "mappedFileSizeConsumeQueue=60000", "maxMessageSize=100000");
+        servers.addBroker(
+                "broker",
+                "brokerName=a",
+                "mappedFileSizeCommitLog=16777216",
+                "mappedFileSizeConsumeQueue=60000",
+                "maxMessageSize=100000");
         startBroker(Map.of());
     }
 
@@ -65,11 +61,10 @@ final class LocalCluster implements AutoCloseable {
                         .code())
                 .isZero();
         await().pollInterval(Duration.ofMillis(10))
-                .until(() ->
-                        raw.call(nameServer.address(), new GetRouteInfo(name, true, false, null))
-                                        .join()
-                                        .code()
-                                == 0);
+                .until(() -> raw.call(nameServer.address(), new GetRouteInfo(name, true, false, null))
+                                .join()
+                                .code()
+                        == 0);
         return name;
     }
 

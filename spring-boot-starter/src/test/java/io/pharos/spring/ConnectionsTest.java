@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.Settings;
-import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.cluster.BrokerClient;
@@ -19,21 +17,16 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.base.Clock;
-import io.pharos.broker.Broker;
-import io.pharos.broker.config.BrokerConfig;
-import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
-import io.pharos.testkit.BusyMachine;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.TestCertificate;
-import io.pharos.testkit.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,15 +55,14 @@ class ConnectionsTest extends StarterFixture {
     private TestCertificate certificate;
 
     @BeforeEach
-    void createCertificate() throws Exception {
+    void prepare() throws Exception {
+        cluster = TestCluster.local(directory).master("broker-a").build();
         certificate = TestCertificate.create(directory, "server");
     }
 
     @AfterEach
     void stopServers() {
-        if (cluster != null) {
-            cluster.close();
-        }
+        cluster.close();
     }
 
     private void startSecondCluster() throws Exception {
@@ -94,12 +86,11 @@ class ConnectionsTest extends StarterFixture {
         startServers(common, Map.of());
     }
 
-    private void startServers(Map<String, String> shared, Map<String, String> ofBroker) {
-        cluster = TestCluster.local(directory)
-                .nameServerSettings(Settings.of(shared))
-                .brokerSettings(Settings.of(shared))
-                .master("broker-a", Settings.of(ofBroker))
-                .start();
+    private void startServers(Map<String, String> shared, Map<String, String> ofBroker) throws Exception {
+        cluster.nameServer(1).start(Settings.of(shared));
+        BrokerNode broker = cluster.group("broker-a").replica(1);
+        broker.set(Settings.of(shared));
+        broker.start(Settings.of(ofBroker));
     }
 
     private static SslBundle bundleOf(TestCertificate own) {

@@ -3,14 +3,11 @@ package io.pharos.broker.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.Settings;
-import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
@@ -24,6 +21,8 @@ import io.pharos.protocol.route.RouteCodec;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.TestPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,7 +32,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -252,7 +250,8 @@ class RealNameServerTest {
     }
 
     private NameServer server(String name, int port, String... settings) throws Exception {
-        NameServer server = TestCluster.loneNameServer(folder.resolve(name), "listenPort=" + port, "metricsPort=0").start(Settings.ofPairs(settings));
+        NameServer server = TestCluster.loneNameServer(folder.resolve(name), "listenPort=" + port, "metricsPort=0")
+                .start(Settings.ofPairs(settings));
         servers.add(server);
         return server;
     }

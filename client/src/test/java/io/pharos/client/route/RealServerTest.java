@@ -3,12 +3,9 @@ package io.pharos.client.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.Settings;
-import io.pharos.testcluster.TestCluster;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.DataVersion;
@@ -19,6 +16,8 @@ import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.TestPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -26,7 +25,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -143,7 +141,8 @@ class RealServerTest {
     }
 
     private NameServer start(String name, int port, String... settings) throws Exception {
-        NameServer server = TestCluster.loneNameServer(folder.resolve(name), "listenPort=" + port, "metricsPort=0").start(Settings.ofPairs(settings));
+        NameServer server = TestCluster.loneNameServer(folder.resolve(name), "listenPort=" + port, "metricsPort=0")
+                .start(Settings.ofPairs(settings));
         servers.add(server);
         return server;
     }

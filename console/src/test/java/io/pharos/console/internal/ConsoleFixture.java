@@ -3,9 +3,6 @@ package io.pharos.console.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.Users;
-import io.pharos.testcluster.Settings;
-import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
@@ -15,12 +12,7 @@ import io.pharos.admin.internal.topic.RouteExplainer;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.base.Clock;
-import io.pharos.broker.Broker;
-import io.pharos.broker.config.BrokerConfig;
 import io.pharos.console.internal.auth.SignIn;
-import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
-import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -34,8 +26,9 @@ import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.remoting.access.AddressList;
-import io.pharos.testkit.BusyMachine;
-import io.pharos.testkit.TestPorts;
+import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.TestCluster;
+import io.pharos.testcluster.Users;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,7 +38,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -76,10 +68,7 @@ final class ConsoleFixture implements AutoCloseable {
     /** A console that signs as a user, whose secret is its name and "-secret". */
     Console startConsoleAs(String user) throws IOException {
         return startConsole(
-                new AdminConfig(config.nameServers(), TIMEOUT, null, Users.credential(user)),
-                null,
-                Set.of(),
-                TIMEOUT);
+                new AdminConfig(config.nameServers(), TIMEOUT, null, Users.credential(user)), null, Set.of(), TIMEOUT);
     }
 
     /** A console for the brokers' users. It has the servers' credential, and trusts a proxy at some addresses. */
@@ -137,7 +126,9 @@ final class ConsoleFixture implements AutoCloseable {
 
     /** Returns its address. */
     String startUnregisteredBroker(String name, Map<String, String> settings) throws Exception {
-        return servers.addBroker(name, "namesrvAddr=").start(Settings.of(settings)).address();
+        return servers.addBroker(name, "namesrvAddr=")
+                .start(Settings.of(settings))
+                .address();
     }
 
     void stopBroker(String name) {

@@ -3,21 +3,16 @@ package io.pharos.grpc.internal;
 import static io.pharos.grpc.internal.GrpcRig.TOPIC;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.testcluster.BrokerNode;
-import io.pharos.testcluster.TestCluster;
-import io.pharos.base.Clock;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.GetMaxOffset;
-import io.pharos.testkit.TestPorts;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** A name server, and brokers with gRPC that share a clock. */
 final class GrpcCluster implements AutoCloseable {

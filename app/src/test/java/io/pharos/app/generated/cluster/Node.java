@@ -1,19 +1,15 @@
 package io.pharos.app.generated.cluster;
 
-import io.pharos.testcluster.SkippingClock;
-import io.pharos.testcluster.BrokerNode;
 import io.pharos.base.Clock;
 import io.pharos.broker.SettlingBroker;
-import io.pharos.broker.config.BrokerConfig;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.SkippingClock;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The machine of one broker: its address, its settings and its disk. */
 final class Node {

@@ -1,27 +1,21 @@
 package io.pharos.app.generated.cluster;
 
-import java.util.function.UnaryOperator;
-import io.pharos.testcluster.ClusterBuilder;
-import io.pharos.testcluster.NameServerNode;
-import io.pharos.testcluster.BrokerNode;
-import io.pharos.testcluster.TestCluster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
-import io.pharos.nameserver.NameServer;
-import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.auth.Credential;
-import io.pharos.testkit.BusyMachine;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.ClusterBuilder;
+import io.pharos.testcluster.NameServerNode;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 
 /** Starts the name servers and brokers of one program in this process, and stops them all at its end. */
 final class Servers implements AutoCloseable {
