@@ -18,10 +18,6 @@ public record BrokerProbe(Broker broker) {
         return replication().id();
     }
 
-    public long inSyncSlaves() {
-        return replication().inSyncSlaves();
-    }
-
     /** Why the broker does not do its job in its group. */
     public Optional<String> replicationProblem() {
         return Optional.ofNullable(storage().state().problem())

@@ -13,6 +13,7 @@ import io.pharos.broker.state.internal.TableChange;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.store.internal.tier.Compression;
+import io.pharos.testcluster.Directories;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -403,11 +404,7 @@ class StateContractTest {
 
     private Path copyOf(Path source) throws IOException {
         Path target = folder.resolve("copy");
-        try (Stream<Path> files = Files.walk(source)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, target.resolve(source.relativize(file).toString()));
-            }
-        }
+        Directories.copy(source, target);
         return target;
     }
 

@@ -10,6 +10,7 @@ import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.testcluster.Directories;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,7 +97,7 @@ class StateInLogTest {
     void logRestoresWhatOlderSnapshotsLack() throws Exception {
         Path store = folder.resolve("store");
         rig.broker(store).close();
-        copy(store.resolve("config"), folder.resolve("old"));
+        Directories.copy(store.resolve("config"), folder.resolve("old"));
         Broker first = rig.broker(store);
         rig.send(first, "Gone", "a", "");
         rig.ask(first, new DeleteTopicInBroker("Gone"));
@@ -166,13 +167,5 @@ class StateInLogTest {
             }
         }
         return contents;
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
     }
 }

@@ -2,13 +2,11 @@ package io.pharos.testcluster;
 
 import io.pharos.base.Clock;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.stream.Stream;
 
 /** A server of a {@link TestCluster}, running or not. It keeps its address and directory over restarts. */
 public abstract class ServerNode<S extends AutoCloseable> {
@@ -144,12 +142,7 @@ public abstract class ServerNode<S extends AutoCloseable> {
 
     /** Copies its directory to a path that does not exist yet: a backup, or the directory of another server. */
     public final void copyDirectoryTo(Path target) throws IOException {
-        Files.createDirectories(target.getParent());
-        try (Stream<Path> files = Files.walk(directory())) {
-            for (Path file : files.toList()) {
-                Files.copy(file, target.resolve(directory().relativize(file).toString()));
-            }
-        }
+        Directories.copy(directory(), target);
     }
 
     @Override

@@ -10,13 +10,12 @@ import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
-import java.nio.file.Files;
+import io.pharos.testcluster.Directories;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +33,7 @@ class ShortenedLogTest {
             cluster.topic("Orders", 1);
             send(producer, ClusterFixture.numbers(0, 2));
             cluster.broker.close();
-            copy(directory.resolve("broker"), backup);
+            Directories.copy(directory.resolve("broker"), backup);
             cluster.startBroker(Map.of());
             send(producer, ClusterFixture.numbers(100, 105));
             ConsumerBuilder builder = client.consumer("readers")
@@ -126,13 +125,5 @@ class ShortenedLogTest {
 
     private static void send(Producer producer, List<String> bodies) {
         bodies.forEach(body -> producer.send(Message.of("Orders", body)));
-    }
-
-    private static void copy(Path source, Path target) throws Exception {
-        try (Stream<Path> files = Files.walk(source)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, target.resolve(source.relativize(file)));
-            }
-        }
     }
 }

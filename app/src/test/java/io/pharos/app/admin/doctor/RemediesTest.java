@@ -23,6 +23,7 @@ import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testcluster.Directories;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -437,12 +438,7 @@ class RemediesTest {
     }
 
     private void copyStore(String from, String to) throws IOException {
-        Path source = directory.resolve(from);
-        try (Stream<Path> files = Files.walk(source)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, directory.resolve(to).resolve(source.relativize(file)));
-            }
-        }
+        Directories.copy(directory.resolve(from), directory.resolve(to));
     }
 
     private void discard(String node) throws IOException {

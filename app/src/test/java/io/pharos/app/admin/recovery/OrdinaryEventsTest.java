@@ -2,12 +2,11 @@ package io.pharos.app.admin.recovery;
 
 import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.suite.internal.Tags;
-import java.io.IOException;
+import io.pharos.testcluster.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +60,7 @@ class OrdinaryEventsTest {
         List<Path> disks = List.of(rig.directory(3), rig.nameServerDirectory(3));
         stopMachine();
         for (Path disk : disks) {
-            copy(disk, snapshotOf(disk));
+            Directories.copy(disk, snapshotOf(disk));
         }
         startMachine();
         rig.awaitHealthy();
@@ -96,13 +95,5 @@ class OrdinaryEventsTest {
 
     private static Path snapshotOf(Path disk) {
         return disk.resolveSibling(disk.getFileName() + "-snapshot");
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
     }
 }

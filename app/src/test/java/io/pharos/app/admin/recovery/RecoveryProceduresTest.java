@@ -11,13 +11,13 @@ import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.protocol.internal.controller.ResetController;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testcluster.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -390,11 +390,7 @@ class RecoveryProceduresTest {
         Path state = rig.nameServerDirectory(1).resolve("controller");
         Path snapshot = directory.resolve("snapshot");
         rig.stopNameServers();
-        try (Stream<Path> files = Files.walk(state)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, snapshot.resolve(state.relativize(file)));
-            }
-        }
+        Directories.copy(state, snapshot);
         rig.startNameServers();
         rig.awaitOutput("broker elect b --replica 3", "Replica 3 at");
         rig.awaitHealthy();

@@ -8,13 +8,13 @@ import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testcluster.Directories;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,14 +47,7 @@ class CopiedDirectoriesTest {
     }
 
     private void copy(String from, String to) throws IOException {
-        Files.createDirectories(directory.resolve(to).getParent());
-        try (Stream<Path> files = Files.walk(directory.resolve(from))) {
-            for (Path file : files.toList()) {
-                Files.copy(
-                        file,
-                        directory.resolve(to).resolve(directory.resolve(from).relativize(file)));
-            }
-        }
+        Directories.copy(directory.resolve(from), directory.resolve(to));
     }
 
     private void copyBroker(String to) throws Exception {
