@@ -15,6 +15,10 @@ import java.util.stream.Stream;
 
 /** The archive, installed as docs/start/install.md describes but under a temporary root. Pharos never runs as root. */
 final class Installation implements AutoCloseable {
+    /** The optimizing compiler and bytecode verification only slow down these short-lived processes. */
+    private static final String QUICK_START =
+            "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
     private static final String NAME = "pharos-" + System.getProperty("pharos.version");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -135,7 +139,7 @@ final class Installation implements AutoCloseable {
                 .redirectOutput(log.toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("PHAROS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        builder.environment().put("PHAROS_JAVA_OPTS", QUICK_START);
         Process process = builder.start();
         processes.add(process);
         return new Command(process, log);

@@ -19,9 +19,18 @@ import java.util.stream.Stream;
  * {@code errors.log} in its directory; agents read the output instead. Safe for use by several threads.
  */
 public final class ChildJvm implements AutoCloseable {
-    /** The optimizing compiler and bytecode verification only slow down these short-lived processes. */
-    static final List<String> QUICK_START =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
+    /**
+     * The optimizing compiler, bytecode verification and the relocation of class archives only slow down these short-lived
+     * processes. Huge pages save CPU time in a virtual machine, and only Linux has them.
+     */
+    static final List<String> QUICK_START = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:ArchiveRelocationMode=0",
+            "-XX:+UseTransparentHugePages",
+            "-Xlog:pagesize=off");
 
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 

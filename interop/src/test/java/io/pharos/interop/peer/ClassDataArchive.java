@@ -26,6 +26,7 @@ final class ClassDataArchive {
     /** Never changes for one JDK, so it stays in the user's cache. */
     private static final Path CACHE = PreviousBuild.CACHE.resolve("classes-" + Runtime.version());
 
+    private static final boolean IS_ENABLED = Boolean.parseBoolean(System.getProperty("classArchives", "true"));
     private static final Duration START = Duration.ofMinutes(3);
 
     private ClassDataArchive() {}
@@ -35,9 +36,9 @@ final class ClassDataArchive {
         void run(Path directory, Supplier<List<String>> options);
     }
 
-    /** Archives the classes that a broker and a producer of Apache RocketMQ load. Its other programs need most of them too. */
-    static Path of(Release release) {
-        return of(CACHE.resolve(release.name()), release.classpath(), (directory, options) -> {
+    /** Returns JVM options with an archive of the classes that a broker and a producer of Apache RocketMQ load. */
+    static List<String> optionsOf(Release release) {
+        return optionsOf(CACHE.resolve(release.name()), release.classpath(), (directory, options) -> {
             String nowhere = "127.0.0.1:" + TestPorts.reserve();
             BrokerSpec spec = BrokerSpec.master("sample", nowhere);
             List<String> brokerOptions = new ArrayList<>(Release.OPTIONS);
@@ -60,9 +61,9 @@ final class ClassDataArchive {
         }
     }
 
-    /** Archives the classes that a Pharos name server with a controller, its replica and a command load. */
-    static Path ofPharos() {
-        return of(Path.of("target", "cds").toAbsolutePath(), Lab.ownClasspath(), (directory, options) -> {
+    /** The same for a Pharos name server with a controller, its replica and a command. */
+    static List<String> optionsOfPharos() {
+        return optionsOf(Path.of("target", "cds").toAbsolutePath(), Lab.ownClasspath(), (directory, options) -> {
             String nameServer = "127.0.0.1:" + TestPorts.reserve();
             String controller = "127.0.0.1:" + TestPorts.reserve();
             String nameServerLine = "nameserver --listen " + nameServer + " --data . --set metricsPort=0"
@@ -95,6 +96,10 @@ final class ClassDataArchive {
                 .atMost(START)
                 .failFast("the server has ended; see " + server.directory(), () -> !server.isAlive())
                 .until(() -> server.logged(text) > 0);
+    }
+
+    private static List<String> optionsOf(Path directory, String classpath, Sample sample) {
+        return IS_ENABLED ? List.of("-XX:SharedArchiveFile=" + of(directory, classpath, sample)) : List.of();
     }
 
     /**

@@ -306,7 +306,7 @@ public final class Lab implements AutoCloseable {
 
     /** Adds the class data archive of {@link #ownClasspath} to JVM options. */
     static List<String> withClassData(List<String> options) {
-        return Stream.concat(options.stream(), Stream.of("-XX:SharedArchiveFile=" + ClassDataArchive.ofPharos()))
+        return Stream.concat(options.stream(), ClassDataArchive.optionsOfPharos().stream())
                 .toList();
     }
 

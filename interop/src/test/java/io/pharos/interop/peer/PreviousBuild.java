@@ -95,7 +95,8 @@ public enum PreviousBuild {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (given, added) -> given + " " + added);
+        builder.environment()
+                .merge("MAVEN_OPTS", String.join(" ", ChildJvm.QUICK_START), (given, added) -> given + " " + added);
         Process process = builder.start();
         try {
             return process.waitFor(15, TimeUnit.MINUTES) && process.exitValue() == 0;

@@ -49,7 +49,7 @@ public enum Release {
     /** JVM options for its servers, clients and tools. */
     List<String> options() {
         List<String> options = new ArrayList<>(OPTIONS);
-        options.add("-XX:SharedArchiveFile=" + ClassDataArchive.of(this));
+        options.addAll(ClassDataArchive.optionsOf(this));
         return options;
     }
 
