@@ -1,124 +1,94 @@
 package io.pharos.suite.internal.runner;
 
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Decides which tests a set of changed files can affect, for {@code ./verify --changed}.
- *
- * <ul>
- *   <li>Any file: the tests that name it, directly or through other test sources of their module.
- *   <li>Main code or a POM: the unit tests of its module, and of the modules that use it.
- *   <li>A subject of the broker, such as {@code pop}: the broker's unit tests, other unit tests that mention the subject, and
- *       integration tests that have it in their name. Other modules reach a subject only through its requests.
- *   <li>A page of the manual: also the unit tests that read any page.
- * </ul>
- *
- * A cluster test runs only if its own source has changed.
- */
+/** Selects the tests for changed files, for {@code ./verify --changed}. CONTRIBUTING.md lists the rules. */
 final class Changes {
-    private static final Pattern BROKER_SUBJECT = Pattern.compile("broker/src/main/java/io/pharos/broker/(\\w+)/.*");
+    static final int CLOSEST_UNIT_TESTS = 40;
+    static final int CLOSEST_INTEGRATION_TESTS = 16;
+
     private static final Pattern BUILD_OF_MODULE = Pattern.compile("([\\w-]+)/(src/main/.*|pom\\.xml)");
+    private static final Pattern BUILD_OF_ALL = Pattern.compile("pom\\.xml|\\.mvn/.*");
 
     private final Path root;
-    private final List<String> files;
-    private final Map<String, Map<String, String>> sourcesByModule = new HashMap<>();
-    private final Map<String, List<String>> namesByModule = new HashMap<>();
+    private final List<TestClass> tests;
+    private final UsageGraph graph;
+    private final Relevance relevance;
 
-    /** The files are relative to the root. */
-    Changes(Path root, List<String> files) {
+    Changes(Path root, List<TestClass> tests) throws IOException {
         this.root = root;
-        this.files = files;
+        this.tests = tests;
+        this.graph = new UsageGraph(root);
+        this.relevance = new Relevance(graph);
     }
 
-    boolean affect(TestClass test) {
-        String path = test.module() + "/src/test/java/" + test.name().replace('.', '/') + ".java";
-        if (files.contains(path)) {
-            return true;
+    /** The files are relative to the root. A cluster test runs only if its own source has changed. */
+    List<TestClass> affectedBy(List<String> files) {
+        Set<TestClass> selected = new HashSet<>();
+        for (String file : files) {
+            String name = UsageGraph.classOf(file);
+            Stream<TestClass> affected = name.isEmpty()
+                    ? ofOtherFile(file)
+                    : file.contains("/src/test/") ? usersOf(Set.of(name)) : ofMainClass(file, name);
+            affected.filter(test -> !test.isCluster() || test.name().equals(name))
+                    .forEach(selected::add);
         }
-        String source = sources(test.module()).getOrDefault(path, "");
-        return !test.isCluster()
-                && (names(source, changedNames(test.module()))
-                        || files.stream().anyMatch(file -> affects(file, test, source)));
+        return tests.stream().filter(selected::contains).toList();
     }
 
-    private boolean affects(String file, TestClass test, String source) {
-        Matcher subject = BROKER_SUBJECT.matcher(file);
-        if (subject.matches() && !subject.group(1).equals("internal")) {
-            String text = test.isUnit() ? source : test.simpleName();
-            return (test.isUnit() && test.module().equals("broker"))
-                    || text.toLowerCase(Locale.ROOT).contains(subject.group(1));
-        }
-        if (!test.isUnit()) {
-            return false;
-        }
+    private Stream<TestClass> ofMainClass(String file, String name) {
+        List<TestClass> ranked = relevance.rank(name, tests).stream()
+                .filter(test -> !test.isCluster() && !test.tags().contains(Tags.SOAK))
+                .toList();
+        Set<String> architectureTests = graph.containing("import com.tngtech.archunit");
+        return Stream.of(
+                        where(test -> graph.usersOf(name).contains(test.name())),
+                        unitTests(test -> file.startsWith(test.module() + "/")),
+                        unitTests(test -> architectureTests.contains(test.name())),
+                        ranked.stream().filter(TestClass::isUnit).limit(CLOSEST_UNIT_TESTS),
+                        ranked.stream().filter(test -> !test.isUnit()).limit(CLOSEST_INTEGRATION_TESTS))
+                .flatMap(selected -> selected);
+    }
+
+    private Stream<TestClass> ofOtherFile(String file) {
         Matcher module = BUILD_OF_MODULE.matcher(file);
         if (module.matches()) {
-            return new BuiltModule(root.resolve(test.module())).uses(root.resolve(module.group(1)));
+            Path changed = root.resolve(module.group(1));
+            return unitTests(test -> new BuiltModule(root.resolve(test.module())).uses(changed));
         }
-        return file.equals("pom.xml")
-                || file.startsWith(test.module() + "/src/test/resources/")
-                || (file.endsWith(".md") && source.contains(".md"));
+        if (BUILD_OF_ALL.matcher(file).matches()) {
+            return unitTests(test -> true);
+        }
+        String name = Path.of(file).getFileName().toString();
+        // The name of a script, such as "pharos", is also a common word.
+        Set<String> readers = graph.containing(name.contains(".") ? name : "\"" + name + "\"");
+        Set<String> pageReaders = name.endsWith(".md") ? graph.containing(".md") : Set.of();
+        return Stream.concat(
+                usersOf(readers.stream().filter(graph::isTestCode).toList()),
+                unitTests(test ->
+                        pageReaders.contains(test.name()) || file.startsWith(test.module() + "/src/test/resources/")));
     }
 
-    /** The names of the changed files, and of the module's test sources that use one of them. */
-    private List<String> changedNames(String module) {
-        return namesByModule.computeIfAbsent(module, unused -> {
-            List<String> names = new ArrayList<>(files.stream()
-                    .filter(file -> !file.contains("/src/test/java/") || file.startsWith(module + "/"))
-                    .filter(file -> file.contains(".") && !file.endsWith("pom.xml"))
-                    .map(Changes::nameOf)
-                    .toList());
-            List<String> added = files.stream()
-                    .filter(file -> file.startsWith(module + "/src/test/java/"))
-                    .map(Changes::nameOf)
-                    .toList();
-            while (!added.isEmpty()) {
-                List<String> previous = added;
-                added = sources(module).entrySet().stream()
-                        .filter(source ->
-                                !names.contains(nameOf(source.getKey())) && names(source.getValue(), previous))
-                        .map(source -> nameOf(source.getKey()))
-                        .toList();
-                names.addAll(added);
-            }
-            return names;
-        });
+    private Stream<TestClass> usersOf(Collection<String> testCode) {
+        Set<String> users = graph.withTestCodeThatUses(testCode);
+        return where(test -> users.contains(test.name()));
     }
 
-    private static String nameOf(String file) {
-        return Path.of(file).getFileName().toString().replaceFirst("\\.java$", "");
+    private Stream<TestClass> unitTests(Predicate<TestClass> condition) {
+        return where(test -> test.isUnit() && condition.test(test));
     }
 
-    private static boolean names(String source, List<String> names) {
-        return names.stream()
-                .anyMatch(name -> source.contains(name)
-                        && Pattern.compile("\\b" + Pattern.quote(name) + "\\b")
-                                .matcher(source)
-                                .find());
-    }
-
-    private Map<String, String> sources(String module) {
-        return sourcesByModule.computeIfAbsent(module, unused -> {
-            Map<String, String> sources = new HashMap<>();
-            try (Stream<Path> paths = Files.walk(root.resolve(module).resolve("src/test/java"))) {
-                for (Path path : paths.filter(Files::isRegularFile).toList()) {
-                    sources.put(root.relativize(path).toString(), Files.readString(path));
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot read the tests of " + module, e);
-            }
-            return sources;
-        });
+    private Stream<TestClass> where(Predicate<TestClass> condition) {
+        return tests.stream().filter(condition);
     }
 }

@@ -16,9 +16,13 @@ final class Concurrency {
         this.max = max;
     }
 
-    /** Each core always gets a class, and a cluster counts for two. */
+    /**
+     * Each core always gets a class, and a cluster counts for two. Without a cluster, one more class fills the waits that are too
+     * short for a sample of the load.
+     */
     boolean allowsAnother(int running, int clusters) {
-        return running < max && (running + clusters < cores || running < allowed);
+        int min = clusters == 0 ? cores + 1 : cores - clusters;
+        return running < Math.min(max, Math.max(min, allowed));
     }
 
     /** Takes the machine's CPU load since the last call, from 0 to 1. A busy machine does not replace the next class that ends. */

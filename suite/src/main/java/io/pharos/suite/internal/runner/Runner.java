@@ -1,8 +1,6 @@
 package io.pharos.suite.internal.runner;
 
-import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +23,7 @@ import java.util.stream.Stream;
  *   <li>{@code --tags=EXPRESSION}: a JUnit tag expression.
  *   <li>{@code --classes=PATTERNS}: see {@link ClassPatterns}.
  *   <li>{@code --changed=FILE}: only what the files listed in it can affect; see {@link Changes}.
+ *   <li>{@code --background=PID}: a process of low priority, whose CPU time counts as idle.
  *   <li>{@code --report-suffix=TEXT}: keeps the reports apart from those of an earlier run.
  *   <li>{@code --variants}: also the fuzz targets, and the module {@code remoting} without epoll.
  *   <li>{@code -Dkey=value}: a property for the tests. {@code test.forks} limits the classes that run at a time, and
@@ -38,7 +37,6 @@ public final class Runner {
     private final List<String> arguments;
     private final Schedule schedule;
     private final Concurrency concurrency;
-    private final OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
     /** JVMs that have ended a class, and can take another. */
     private final List<Finished> idle = new ArrayList<>();
@@ -74,13 +72,13 @@ public final class Runner {
     private boolean runAll(CompletionService<Finished> running)
             throws IOException, InterruptedException, ExecutionException {
         boolean passed = true;
-        long sampledNanos = System.nanoTime();
+        MachineLoad load =
+                new MachineLoad(option("--background").map(Long::valueOf).flatMap(ProcessHandle::of));
         while (schedule.hasWaiting() || schedule.running() > 0) {
             startClasses(running);
             Future<Finished> ended = running.poll(LOAD_SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
-            if (System.nanoTime() - sampledNanos >= TimeUnit.MILLISECONDS.toNanos(LOAD_SAMPLE_MILLIS)) {
-                sampledNanos = System.nanoTime();
-                concurrency.adjust(machine.getCpuLoad(), schedule.running());
+            if (load.sinceLastSample().toMillis() >= LOAD_SAMPLE_MILLIS) {
+                concurrency.adjust(load.sample(), schedule.running());
             }
             if (ended != null) {
                 Finished finished = ended.get();
@@ -141,18 +139,17 @@ public final class Runner {
 
     private List<TestClass> select() throws IOException {
         ClassPatterns patterns = new ClassPatterns(option("--classes").orElse("*"));
-        Optional<String> list = option("--changed");
-        Changes changes = list.isEmpty() ? null : new Changes(root, Files.readAllLines(root.resolve(list.get())));
         List<TestClass> classes = new ArrayList<>();
         try (Stream<Path> directories = Files.list(root)) {
             for (Path directory : directories.sorted().toList()) {
                 classes.addAll(new BuiltModule(directory).testClasses(patterns));
             }
         }
-        return classes.stream()
-                .filter(test -> changes == null || changes.affect(test))
-                .flatMap(this::variants)
-                .toList();
+        Optional<String> changed = option("--changed");
+        if (changed.isPresent()) {
+            classes = new Changes(root, classes).affectedBy(Files.readAllLines(root.resolve(changed.get())));
+        }
+        return classes.stream().flatMap(this::variants).toList();
     }
 
     private Stream<TestClass> variants(TestClass test) {

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides which class runs next. Long classes start first, so that short ones fill the end. Unit tests come first beside a
+ * Decides which class runs next. Long classes start first, so that short ones fill the end. A browser precedes them,
+ * because it would otherwise wait for the whole module {@code interop}, and then run alone. Unit tests come first beside a
  * cluster, because they end before its next burst. A running JVM is preferred, because a new one must load and compile
  * everything again. Not thread-safe.
  */
@@ -49,6 +50,7 @@ final class Schedule {
      */
     Optional<TestClass> start(List<TestClass> idle) {
         List<TestClass> allowed = waiting.stream().filter(this::isAllowed).toList();
+        allowed = prefer(allowed, TestClass::isBrowser);
         allowed = prefer(allowed, TestClass::isCluster);
         allowed = prefer(allowed, test -> runningClusters() > 0 && test.isUnit());
         allowed = prefer(allowed, test -> idle.stream().anyMatch(test::sharesJvmWith));

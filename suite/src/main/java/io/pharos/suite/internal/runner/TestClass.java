@@ -18,6 +18,10 @@ record TestClass(String module, String name, Set<String> tags, Variant variant, 
         return !isCluster() && !tags.contains(Tags.INTEGRATION);
     }
 
+    boolean isBrowser() {
+        return tags.contains(Tags.BROWSER);
+    }
+
     boolean isInterop() {
         return module.equals("interop");
     }
@@ -29,16 +33,12 @@ record TestClass(String module, String name, Set<String> tags, Variant variant, 
 
     /** Only the module {@code interop} simulates hosts, for which it adds and removes network addresses of this machine. */
     private boolean disturbs(TestClass other) {
-        return isInterop() && other.tags.contains(Tags.BROWSER);
+        return isInterop() && other.isBrowser();
     }
 
     /** The typical duration of its kind, in seconds. */
     int weight() {
         return isCluster() ? 150 : isUnit() ? 2 : 25;
-    }
-
-    String simpleName() {
-        return name.substring(name.lastIndexOf('.') + 1);
     }
 
     /** Whether both can run in one JVM, one after the other. */

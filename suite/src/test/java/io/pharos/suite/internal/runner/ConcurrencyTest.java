@@ -12,8 +12,9 @@ class ConcurrencyTest {
         "0.5, 2, 2, 0, true",
         "0.5, 2, 3, 0, false",
         "0.5, 4, 4, 0, false",
-        "1.0, 3, 2, 0, false",
-        "1.0, 3, 1, 0, true",
+        "1.0, 4, 3, 0, false",
+        "1.0, 3, 2, 0, true",
+        "1.0, 3, 2, 1, false",
         "1.0, 2, 1, 1, false",
         "0.5, 1, 1, 1, true"
     })

@@ -32,15 +32,15 @@ class ScheduleTest {
     }
 
     @Test
-    void aBrowserNeverRunsBesideAClassThatMayChangeTheNetwork() {
-        TestClass before = test("interop", "Before", Tags.CLUSTER);
+    void aBrowserRunsFirstAndNeverBesideAClassThatMayChangeTheNetwork() {
+        TestClass cluster = test("interop", "Cluster", Tags.CLUSTER);
         TestClass browser = test("console", "Browser", Tags.INTEGRATION, Tags.BROWSER);
-        Schedule schedule = new Schedule(List.of(before, browser), List.of());
+        Schedule schedule = new Schedule(List.of(cluster, browser), List.of());
 
-        assertThat(schedule.start(List.of())).contains(before);
-        assertThat(schedule.start(List.of())).isEmpty();
-        schedule.finish(before);
         assertThat(schedule.start(List.of())).contains(browser);
+        assertThat(schedule.start(List.of())).isEmpty();
+        schedule.finish(browser);
+        assertThat(schedule.start(List.of())).contains(cluster);
     }
 
     @Test
