@@ -85,7 +85,7 @@ class FailoverTest {
     }
 
     private static List<String> createTopics(NameServer server) {
-        MqAdmin admin = LAB.mqAdmin();
+        MqAdmin admin = MqAdmin.shared();
         List<String> topics = new ArrayList<>();
         for (int i = 0; i < TOPICS; i++) {
             admin.mustSucceed(server.address(), "updateTopic", "-c", "lab", "-t", "Numbers" + i);

@@ -10,6 +10,7 @@ import io.pharos.client.route.RouteWatcher;
 import io.pharos.client.route.WatcherSettings;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawResponse;
 import io.pharos.protocol.route.BrokerData;
@@ -86,7 +87,7 @@ class RouteWatcherTest {
                             () -> assertThat(known).isEqualTo(Map.of("broker-a", "broker-a", "WatchedTopic", ABSENT)));
         }
 
-        LAB.mqAdmin().mustSucceed(OURS.address(), "updateTopic", "-c", "lab", "-t", "WatchedTopic");
+        MqAdmin.shared().mustSucceed(OURS.address(), "updateTopic", "-c", "lab", "-t", "WatchedTopic");
 
         for (Map<String, String> known : List.of(atOurs, atTheirs, atBoth)) {
             await().until(() -> "broker-a".equals(known.get("WatchedTopic")));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BatchReplicationTest {
     private static final Lab LAB = new Lab(BatchReplicationTest.class);
     private static final NameServer SERVER = LAB.nameServer(NameServer.Kind.PHAROS);
-    private static final MqAdmin ADMIN = LAB.mqAdmin();
+    private static final MqAdmin ADMIN = MqAdmin.shared();
     private static final Receiver RECEIVER = LAB.receiver(Release.V5_5_0, SERVER.address());
     private static final Sender SENDER = LAB.sender(Release.V5_5_0, SERVER.address(), "writers");
 
@@ -67,9 +67,10 @@ class BatchReplicationTest {
 
     /**
      * Apache RocketMQ takes a queue's type from its topic table, which it first polls after a minute. The slave
-     * therefore starts with a copy of the master's tables.
+     * therefore starts with a copy of the master's tables. The next test reaches the same state in every run.
      */
     @Test
+    @Tag(Tags.SOAK)
     void apacheSlaveThatKnowsTheTopicServesTheBatchesOfAPharosMaster(@TempDir Path store) throws IOException {
         BrokerSpec group = group("ours");
         Broker master = LAB.broker(group.as(Broker.Kind.PHAROS)).awaitRegistered(SERVER);

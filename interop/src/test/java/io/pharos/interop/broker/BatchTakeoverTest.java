@@ -33,7 +33,7 @@ class BatchTakeoverTest {
             .with("maxHashSlotNum", "1000")
             .with("maxIndexNum", "4000");
     private final Broker apache = lab.broker(spec);
-    private final MqAdmin admin = lab.mqAdmin();
+    private final MqAdmin admin = MqAdmin.shared();
     private final Receiver receiver = lab.receiver(Release.V5_5_0, server.address());
 
     @AfterEach

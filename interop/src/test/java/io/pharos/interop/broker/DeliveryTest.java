@@ -58,7 +58,7 @@ class DeliveryTest {
     private static final NameServer SERVER = LAB.nameServer(NameServer.Kind.PHAROS);
     private static final Broker BROKER =
             LAB.broker(BrokerSpec.master("broker-a", SERVER.address()).as(Broker.Kind.subject()));
-    private static final MqAdmin ADMIN = LAB.mqAdmin();
+    private static final MqAdmin ADMIN = MqAdmin.shared();
 
     @BeforeAll
     static void aBrokerIsThere() {

@@ -8,6 +8,7 @@ import io.pharos.interop.peer.ApacheStore;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Release;
@@ -134,7 +135,7 @@ class DirectoryTakeoverTest {
                 .with("maxHashSlotNum", "1000")
                 .with("maxIndexNum", "4000");
         Broker ours = lab.broker(spec.as(Broker.Kind.PHAROS)).awaitRegistered(server);
-        String topic = lab.mqAdmin().topic(server.address(), "Orders", QUEUES);
+        String topic = MqAdmin.shared().topic(server.address(), "Orders", QUEUES);
         Receiver receiver = lab.receiver(Release.V5_5_0, server.address());
         Sender sender = lab.sender(Release.V5_5_0, server.address(), "writers");
         sender.send("sync", topic, 0, 50);

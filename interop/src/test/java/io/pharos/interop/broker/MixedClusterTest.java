@@ -11,6 +11,7 @@ import com.alibaba.fastjson2.JSONObject;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawResponse;
 import io.pharos.interop.peer.Receiver;
@@ -68,7 +69,7 @@ class MixedClusterTest {
         NameServer server = kind == NameServer.Kind.PHAROS ? OURS : THEIRS;
         Release release = kind == NameServer.Kind.PHAROS ? Release.V5_5_0 : Release.V4_9_7;
         String topic = "mixed-" + kind;
-        LAB.mqAdmin().topic(server.address(), topic, 4);
+        MqAdmin.shared().topic(server.address(), topic, 4);
         Receiver receiver = LAB.receiver(release, server.address());
         List<String> ways = List.of("concurrently", "orderly", "broadcasting", "pull");
         ways.forEach(way -> receiver.start(way, way, way + "-" + kind, topic));

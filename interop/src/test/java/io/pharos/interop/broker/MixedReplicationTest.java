@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Masters and slaves of different kinds, and the migration from Apache RocketMQ through a Pharos slave. */
@@ -37,7 +38,7 @@ class MixedReplicationTest {
     private static final Lab LAB = new Lab(MixedReplicationTest.class);
     private static final NameServer NAME_SERVER = LAB.nameServer(NameServer.Kind.PHAROS);
     private static final String ADDRESS = NAME_SERVER.address();
-    private static final MqAdmin ADMIN = LAB.mqAdmin();
+    private static final MqAdmin ADMIN = MqAdmin.shared();
 
     @AfterAll
     static void close() {
@@ -89,10 +90,6 @@ class MixedReplicationTest {
         return List.of(Soak.isRunning() ? Broker.Kind.STOCK : Broker.Kind.OLD_STOCK);
     }
 
-    static List<Broker.Kind> masters() {
-        return List.of(Soak.isRunning() ? Broker.Kind.OLD_STOCK : Broker.Kind.STOCK);
-    }
-
     @ParameterizedTest
     @MethodSource("slaves")
     void apacheSlaveCopiesAPharosMasterAndServesConsumersWithoutIt(Broker.Kind kind) {
@@ -128,8 +125,10 @@ class MixedReplicationTest {
         slave.close();
     }
 
+    /** {@code Apache550MigrationTest} migrates through a slave in every run. */
+    @Tag(Tags.SOAK)
     @ParameterizedTest
-    @MethodSource("masters")
+    @EnumSource(names = {"STOCK", "OLD_STOCK"})
     void migrationThroughAPharosSlaveLosesNothing(Broker.Kind kind) throws IOException {
         BrokerSpec group = group("theirs-" + kind);
         Broker master = LAB.broker(group.as(kind)).awaitRegistered(NAME_SERVER);

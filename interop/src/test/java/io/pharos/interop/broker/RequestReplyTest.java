@@ -29,7 +29,7 @@ class RequestReplyTest {
     private static final NameServer SERVER = LAB.nameServer(NameServer.Kind.PHAROS);
     private static final Broker BROKER =
             LAB.broker(BrokerSpec.master("broker-a", SERVER.address()).as(Broker.Kind.subject()));
-    private static final MqAdmin ADMIN = LAB.mqAdmin();
+    private static final MqAdmin ADMIN = MqAdmin.shared();
 
     @BeforeAll
     static void aBrokerIsThere() {

@@ -50,10 +50,10 @@ class RollingRestartTest {
     /** The clients' default is half a minute, which is too long for a short run. */
     private static final int ROUTE_POLL_MILLIS = Soak.count(500, 30_000);
 
-    private static final int PER_SECOND = 1_000;
+    private static final int PER_SECOND = Soak.count(400, 1_000);
 
     /** The messages that each producer must send to a restarted broker before the test continues, at any speed. */
-    private static final int SENDS_PER_RESTART = 500;
+    private static final int SENDS_PER_RESTART = PER_SECOND / 2;
 
     private static final int THREADS = 4;
 
@@ -72,7 +72,7 @@ class RollingRestartTest {
 
     private static final Lab LAB = new Lab(RollingRestartTest.class);
     private static final NameServer SERVER = LAB.nameServer(NameServer.Kind.PHAROS);
-    private static final MqAdmin ADMIN = LAB.mqAdmin();
+    private static final MqAdmin ADMIN = MqAdmin.shared();
     private static final List<Broker> BROKERS = List.of(broker("broker-a"), broker("broker-b"));
 
     private static Broker broker(String name) {
@@ -217,7 +217,7 @@ class RollingRestartTest {
             receivers.put(release, receiver);
         }
         Sender sender = LAB.sender(Release.V5_5_0, SERVER.address(), "crash");
-        sender.stream(topic, PER_SECOND / 10, 1, 0);
+        sender.stream(topic, 100, 1, 0);
         Broker broker = BROKERS.get(0);
         boolean isOurs = Broker.Kind.subject() == Broker.Kind.PHAROS;
         receivers.forEach((release, receiver) -> {

@@ -62,7 +62,7 @@ class TakeoverTest {
     private static final Broker BROKER = LAB.broker(BrokerSpec.master("broker-a", SERVER.address())
             .as(Broker.Kind.subject())
             .with("brokerIP1", NAMESPACE.map(NetworkNamespace::ourAddress).orElse("127.0.0.1")));
-    private static final MqAdmin ADMIN = LAB.mqAdmin();
+    private static final MqAdmin ADMIN = MqAdmin.shared();
 
     /** How a consumer fails. */
     enum Loss {

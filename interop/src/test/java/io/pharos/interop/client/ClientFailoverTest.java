@@ -11,6 +11,7 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.WipeWritePermission;
@@ -49,7 +50,7 @@ class ClientFailoverTest {
             Broker b = lab.broker(BrokerSpec.master("b", addresses).as(Broker.Kind.PHAROS));
             a.awaitRegistered(first, second);
             b.awaitRegistered(first, second);
-            lab.mqAdmin().topic(addresses, "Orders", 4);
+            MqAdmin.shared().topic(addresses, "Orders", 4);
             try (PharosClient client = PharosClient.builder(addresses)
                     .routePollInterval(Duration.ofHours(1))
                     .connect()) {

@@ -8,11 +8,14 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Apache RocketMQ's {@code mqadmin}, many sub-commands in one process. One caller at a time. */
 public final class MqAdmin implements AutoCloseable {
     private static final int SECONDS = 30;
     private static final int ATTEMPTS = 5;
+
+    private static @Nullable MqAdmin shared;
 
     private final ChildJvm child;
     private final AgentProcess agent;
@@ -20,6 +23,17 @@ public final class MqAdmin implements AutoCloseable {
     MqAdmin(ChildJvm child) {
         this.child = child;
         this.agent = new AgentProcess(child);
+    }
+
+    /**
+     * One process for all test classes of this JVM, which ends with it. Use it to create topics and groups and to read figures.
+     * Some other sub-commands keep their connection to the first name server, and need {@link Lab#mqAdmin()}.
+     */
+    public static synchronized MqAdmin shared() {
+        if (shared == null || !shared.child.isAlive()) {
+            shared = new Lab("shared-" + ProcessHandle.current().pid()).mqAdmin();
+        }
+        return shared;
     }
 
     /**
