@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.PreviousBuild;
+import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the documented commands of earlier releases with their own jars and with this build, and compares the effects. */
 @Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class ReleasedCommandsTest {
     private static final Path FILES = Path.of("src/test/resources/commands");
     private static final List<PreviousBuild> RELEASES =
@@ -73,7 +75,7 @@ class ReleasedCommandsTest {
         return scenarios.stream()
                 .map(scenario -> DynamicTest.dynamicTest(scenario.title(), () -> {
                     Map<PreviousBuild, Installation> compared = new EnumMap<>(INSTALLED);
-                    compared.keySet().removeIf(release -> !isCompared(scenario, release));
+                    compared.keySet().retainAll(comparedWith(scenario));
                     assertThat(compared)
                             .as(
                                     "the releases that run [%s] correctly, and have all of %s",
@@ -111,8 +113,14 @@ class ReleasedCommandsTest {
                 .forEach(release -> assertThat(currentHelp.spellings()).containsAll(release.spellings()));
     }
 
-    private static boolean isCompared(Scenario scenario, PreviousBuild release) {
-        return canRun(scenario, release) && !scenario.corrected().containsKey(release);
+    /** Releases do not change, so only a soak run checks that the older ones agree with the latest one that is right. */
+    private static List<PreviousBuild> comparedWith(Scenario scenario) {
+        List<PreviousBuild> right = RELEASES.stream()
+                .filter(INSTALLED::containsKey)
+                .filter(release ->
+                        canRun(scenario, release) && !scenario.corrected().containsKey(release))
+                .toList();
+        return Soak.isRunning() || right.isEmpty() ? right : right.subList(right.size() - 1, right.size());
     }
 
     /** False if the scenario uses a command or an option that is newer than the release. */
