@@ -18,7 +18,6 @@ import io.pharos.interop.peer.Workload;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.TimerKey;
-import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.List;
@@ -31,9 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces a broker under load with {@code pharos drain}, and kills it as soon as the drain says that it is safe. */
+/**
+ * Replaces a broker under load with {@code pharos drain}, and kills it as soon as the drain says that it is safe. In every run,
+ * {@code MovedKeysInteropTest} drains a broker under Apache's clients, and {@code DrainTest} hands over delayed messages.
+ */
 @Tag(Tags.INTEGRATION)
-@Tag(Tags.SCALED)
+@Tag(Tags.SOAK)
 class BrokerReplacementTest {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerReplacementTest.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -54,12 +56,11 @@ class BrokerReplacementTest {
 
     static Stream<Scenario> scenarios() {
         return Stream.of(
-                        new Scenario(Broker.Kind.PHAROS, NameServer.Kind.PHAROS, Release.V5_5_0, 1, true),
-                        new Scenario(Broker.Kind.STOCK, NameServer.Kind.PHAROS, Release.V4_9_7, 1, true),
-                        new Scenario(Broker.Kind.OLD_STOCK, NameServer.Kind.STOCK, Release.V4_9_7, 1, true),
-                        new Scenario(Broker.Kind.STOCK, NameServer.Kind.STOCK, Release.V5_5_0, 30, false),
-                        new Scenario(Broker.Kind.PHAROS, NameServer.Kind.STOCK, Release.V4_9_7, 30, false))
-                .limit(Soak.isRunning() ? Long.MAX_VALUE : 1);
+                new Scenario(Broker.Kind.PHAROS, NameServer.Kind.PHAROS, Release.V5_5_0, 1, true),
+                new Scenario(Broker.Kind.STOCK, NameServer.Kind.PHAROS, Release.V4_9_7, 1, true),
+                new Scenario(Broker.Kind.OLD_STOCK, NameServer.Kind.STOCK, Release.V4_9_7, 1, true),
+                new Scenario(Broker.Kind.STOCK, NameServer.Kind.STOCK, Release.V5_5_0, 30, false),
+                new Scenario(Broker.Kind.PHAROS, NameServer.Kind.STOCK, Release.V4_9_7, 30, false));
     }
 
     @ParameterizedTest

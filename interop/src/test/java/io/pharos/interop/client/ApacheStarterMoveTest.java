@@ -19,8 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * One application on Apache RocketMQ's Spring Boot starter gives the same results with Apache's servers and with Pharos.
@@ -30,9 +29,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ApacheStarterMoveTest {
     private static final String TOPIC = "Spring";
 
-    @ParameterizedTest
-    @EnumSource(names = {"STOCK", "PHAROS"})
-    void applicationNeedsOnlyAnotherAddress(Broker.Kind kind) {
+    /** No code of Pharos takes part, so this only confirms the expected results. */
+    @Test
+    @Tag(Tags.SOAK)
+    void applicationRunsOnApacheRocketMq() {
+        runApplication(Broker.Kind.STOCK);
+    }
+
+    @Test
+    void applicationNeedsOnlyAnotherAddress() {
+        runApplication(Broker.Kind.PHAROS);
+    }
+
+    private static void runApplication(Broker.Kind kind) {
         try (Lab lab = new Lab(ApacheStarterMoveTest.class)) {
             NameServer server = lab.nameServer(NameServer.Kind.valueOf(kind.name()));
             Broker broker = lab.broker(BrokerSpec.master("broker-a", server.address())

@@ -56,12 +56,8 @@ class ClusterFaultTest {
             .toList();
 
     /** Each is a further case of another fault's kind, so only a soak run has them. */
-    private static final List<Fault> VARIATIONS = List.of(
-            Outage.KILL_BROKER,
-            Outage.ISOLATE,
-            LostFiles.LOSE_SLAVE_DISK,
-            LostFiles.LOSE_CONFIG,
-            CorruptByte.CORRUPT_KILLED_REPLICA);
+    private static final List<Fault> VARIATIONS =
+            List.of(Outage.KILL_BROKER, Outage.ISOLATE, LostFiles.LOSE_SLAVE_DISK, LostFiles.LOSE_CONFIG);
 
     @TempDir
     private Path directory;
@@ -71,14 +67,14 @@ class ClusterFaultTest {
         runFaults(true, TIER_FAULTS);
     }
 
-    /** An ordinary run leaves out the faults that {@link #withTieredStorage} has. */
+    /**
+     * In every run, {@code DiskFaultsTest} has the short, expired and corrupt logs, {@code RestartTest} the removed name server,
+     * and {@code ReplicationTest} the migrated store.
+     */
     @Test
+    @Tag(Tags.SOAK)
     void withLocalDisksOnly() throws Exception {
-        runFaults(
-                false,
-                FAULTS.stream()
-                        .filter(fault -> Soak.isRunning() || !TIER_FAULTS.contains(fault))
-                        .toList());
+        runFaults(false, FAULTS);
     }
 
     private void runFaults(boolean tiered, List<Fault> all) throws Exception {

@@ -28,9 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows restart.md with three machines and two groups of real processes, under load. Each machine has a loopback address. */
+/**
+ * Follows restart.md with three machines and two groups of real processes, under load. Each machine has a loopback address.
+ * In every run, {@link ReleaseUpgradeTest} restarts a cluster under the same load, and {@code RestartTest} replaces machines.
+ */
 @Tag(Tags.CLUSTER)
-@Tag(Tags.SCALED)
+@Tag(Tags.SOAK)
 class ClusterRestartTest {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRestartTest.class);
     private static final List<String> GROUPS = List.of("broker-a", "broker-b");
@@ -56,7 +59,6 @@ class ClusterRestartTest {
     }
 
     @Test
-    @Tag(Tags.SOAK)
     void restartWithOnlyOurClients() throws Exception {
         startCluster(Lab.ownClasspath());
         try (MixedLoad load = new MixedLoad(inspector, String.join(";", nameServers.subList(0, MACHINES)))) {

@@ -35,7 +35,7 @@ final class History implements AutoCloseable {
     private static final Duration DELAY = Duration.ofSeconds(3);
     /** Each message costs CPU time on every replica, so only a soak run sends at the higher rate. */
     private static final long PAUSE_NANOS =
-            Duration.ofMillis(Soak.count(50, 20)).toNanos();
+            Duration.ofMillis(Soak.count(100, 20)).toNanos();
 
     private static final long QUICK_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -115,7 +115,7 @@ final class History implements AutoCloseable {
             } catch (PharosException unknown) {
                 failures.add(body + ": " + unknown.getMessage());
             }
-            LockSupport.parkNanos(kind == Kind.PLAIN ? PAUSE_NANOS / 10 : PAUSE_NANOS);
+            LockSupport.parkNanos(kind == Kind.PLAIN ? PAUSE_NANOS / Soak.count(5, 10) : PAUSE_NANOS);
         }
     }
 

@@ -39,9 +39,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two regions of real processes, under load from Apache's remoting and gRPC clients and ours. */
+/**
+ * Two regions of real processes, under load from Apache's remoting and gRPC clients and ours. In every run,
+ * {@link RegionRoundTrip} switches regions under load, and {@code MirrorCommandsTest} has the disaster.
+ */
 @Tag(Tags.CLUSTER)
-@Tag(Tags.SCALED)
+@Tag(Tags.SOAK)
 class RegionsClusterTest {
     private static final int ROUND_TRIPS = Soak.count(1, 3);
     private static final String STREAM = "stream";

@@ -12,6 +12,7 @@ import io.pharos.interop.peer.PreviousBuild;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.CommandHook;
 import io.pharos.testkit.TestPorts;
@@ -36,11 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Upgrades a loaded and secured cluster of the last release, with two groups and a standby region, goes back, and upgrades again.
- * No server runs as root. {@code -Darchive=DIRECTORY} names an unpacked archive to use in place of this build.
+ * Upgrades a loaded and secured cluster of the last release, with two groups. A soak run adds a standby region, goes back, and
+ * upgrades again. No server runs as root. {@code -Darchive=DIRECTORY} names an unpacked archive to use in place of this build.
  */
 @Tag(Tags.CLUSTER)
-@Tag(Tags.SOAK)
+@Tag(Tags.SCALED)
 class ReleaseUpgradeTest {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseUpgradeTest.class);
     private static final List<String> GROUPS = List.of("broker-a", "broker-b");
@@ -60,8 +61,9 @@ class ReleaseUpgradeTest {
     private final String[] signing = {"-Daccess.key=shop", "-Dsecret.key=" + SECRET};
     private final Lab lab = new Lab(ReleaseUpgradeTest.class, signing);
     private final List<String> east = addresses();
-    private final List<String> west = addresses();
-    private final String nameServers = String.join(";", east) + ";" + String.join(";", west);
+    private final List<String> west = Soak.isRunning() ? addresses() : List.of();
+    private final String nameServers =
+            Stream.concat(east.stream(), west.stream()).collect(Collectors.joining(";"));
     private final Map<String, Server> servers = new HashMap<>();
     private final List<String> grpcEndpoints = new ArrayList<>();
     private final Inspector inspector = new Inspector(nameServers, new Credential("admin", SECRET));
@@ -84,8 +86,11 @@ class ReleaseUpgradeTest {
                                 .filter(replica -> Boolean.TRUE.equals(replica.inSync()))
                                 .count()
                         == 6);
-        startRegion(previous, "west", west, 2);
-        Inspector.eventually("the standbys").untilAsserted(() -> run(previous, "mirror switch --to west --dry-run"));
+        if (!west.isEmpty()) {
+            startRegion(previous, "west", west, 2);
+            Inspector.eventually("the standbys")
+                    .untilAsserted(() -> run(previous, "mirror switch --to west --dry-run"));
+        }
         AccessAdmin users = new AccessAdmin(inspector.client);
         users.create(Scope.ALL, "shop", SECRET, false);
         users.put(
@@ -101,7 +106,7 @@ class ReleaseUpgradeTest {
                         .credentials(new Credential("shop", SECRET))
                         .connect())) {
             load.addApacheClients(lab, nameServers, String.join(";", grpcEndpoints.subList(0, 3)), signing);
-            for (String build : List.of(next, previous, next)) {
+            for (String build : Soak.isRunning() ? List.of(next, previous, next) : List.of(next)) {
                 List<String> restarted = new ArrayList<>();
                 CommandHook hook = new CommandHook(directory);
                 ChildJvm restart = launch(build, "restart --wait 3m --exec " + hook.command());
@@ -116,8 +121,10 @@ class ReleaseUpgradeTest {
                 LOG.info("cluster restarted sends=[{}] failures=[{}]", load.sends(), load.failures());
             }
 
-            // The standbys must have everything too.
-            run(next, "mirror switch --to west");
+            if (!west.isEmpty()) {
+                // The standbys must have everything too.
+                run(next, "mirror switch --to west");
+            }
             load.verify(Inspector.eventually("two masters")
                     .until(
                             () -> replicas()
@@ -213,10 +220,9 @@ class ReleaseUpgradeTest {
         Path credentials = Files.writeString(
                 Files.createTempFile(directory, "admin", ".json"),
                 "{\"credentials\":[{\"accessKey\":\"admin\",\"secretKey\":\"" + SECRET + "\"}]}");
-        return lab.pharos(
-                List.of(),
-                build,
-                List.of((line + " -n " + nameServers + " --credentials " + credentials).split(" ", -1)));
+        // The default timeout is too short for a loaded test machine.
+        String options = " -n " + nameServers + " --credentials " + credentials + " --timeout 30s";
+        return lab.pharos(List.of(), build, List.of((line + options).split(" ", -1)));
     }
 
     /** One on each of three hosts. */

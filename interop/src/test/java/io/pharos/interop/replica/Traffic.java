@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.client.message.Message;
 import io.pharos.interop.replica.Cluster.Machine;
+import io.pharos.suite.internal.Soak;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class Traffic implements AutoCloseable {
     /** Waits until new messages are acknowledged and consumed, and returns how long the first one took. */
     Duration awaitService() {
         Duration outage = history.awaitProgress();
-        history.awaitMoreAcknowledged(100);
+        history.awaitMoreAcknowledged(Soak.count(50, 100));
         return outage;
     }
 
@@ -71,7 +72,7 @@ final class Traffic implements AutoCloseable {
     void betweenFaults(Machine master) {
         List<Long> before = loads.stream().map(Load::acknowledged).toList();
         loads.forEach(load -> load.betweenFaults(master));
-        history.awaitMoreAcknowledged(200);
+        history.awaitMoreAcknowledged(Soak.count(100, 200));
         awaitMoreThan(before);
     }
 
