@@ -1,12 +1,12 @@
 package io.pharos.client.producer;
 
+import io.pharos.protocol.internal.roster.KeyLayout;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One lane for each broker group, for the unordered messages that deduplication ties to a group: those that the group may have
@@ -29,26 +29,8 @@ final class GroupLanes {
     Lane laneOf(PendingSend send) {
         String group = send.uncertainAt != null
                 ? send.uncertainAt.brokerName()
-                : groupOf((int) send.message.idempotencyHash());
+                : KeyLayout.groupOfIdempotencyKey((int) send.message.idempotencyHash(), groups);
         return group == null ? unmapped : lanes.computeIfAbsent(group, name -> new Lane());
-    }
-
-    /** Producers of all versions must agree on this formula. */
-    private @Nullable String groupOf(int keyHash) {
-        String best = null;
-        long bestScore = Long.MIN_VALUE;
-        for (String group : groups) {
-            long score = ((long) group.hashCode() << Integer.SIZE) | Integer.toUnsignedLong(keyHash);
-            // The finalizer of SplitMix64.
-            score = (score ^ (score >>> 30)) * 0xBF58476D1CE4E5B9L;
-            score = (score ^ (score >>> 27)) * 0x94D049BB133111EBL;
-            score ^= score >>> 31;
-            if (best == null || score > bestScore) {
-                best = group;
-                bestScore = score;
-            }
-        }
-        return best;
     }
 
     /** Sets the groups that keys map to, sorted by name. */

@@ -11,6 +11,10 @@ import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
 import apache.rocketmq.v2.Status;
 import io.pharos.broker.frontend.internal.DeadLettering;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.call.Failures;
+import io.pharos.broker.frontend.internal.call.Handles;
+import io.pharos.broker.frontend.internal.call.Traces;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.Reply;
@@ -122,13 +126,13 @@ final class Acknowledging {
         return DeadLettering.giveUp(receipt.ack(), receipt.physicalOffset(), step -> call(caller, receipt, step))
                 .thenRun(() -> traces.processed(caller, receipt, request.getMessageId(), false))
                 .handle((acknowledged, failure) -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                        .setStatus(Statuses.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
+                        .setStatus(Failures.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
                         .build());
     }
 
     /** A push consumer's application never sees the status, and its SDK has nothing to do about a delivery that has ended. */
     private Status statusOf(@Nullable Throwable failure, Caller caller) {
-        if (Statuses.isRefusal(failure, PopCodes.NO_MESSAGE) && caller.sdk().has(Sdk.Bug.LEAKS_REFUSED_MESSAGES)) {
+        if (Failures.isRefusal(failure, PopCodes.NO_MESSAGE) && caller.sdk().has(Sdk.Bug.LEAKS_REFUSED_MESSAGES)) {
             ClientSession session = sessions.find(caller);
             if (session != null && session.isPushConsumer()) {
                 return NOT_HELD;

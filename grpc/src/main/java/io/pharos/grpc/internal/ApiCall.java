@@ -58,7 +58,7 @@ final class ApiCall<R> {
     synchronized void end(Status status) {
         if (!ended) {
             ended = true;
-            caller.cancel();
+            caller.close();
             call.close(status, new Metadata());
         }
     }

@@ -2,6 +2,8 @@ package io.pharos.grpc.internal;
 
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.receive.ConsumedTopics;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.keys.PopMode;

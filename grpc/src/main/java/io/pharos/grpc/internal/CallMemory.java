@@ -4,8 +4,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.pharos.broker.memory.internal.MemoryPool;
-import java.util.concurrent.atomic.AtomicLong;
+import io.pharos.broker.frontend.internal.call.CallBudget;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class CallMemory extends ServerStreamTracer {
     static final Context.Key<CallMemory> KEY = Context.key("pharos.memory");
 
-    private static final int BYTES_PER_CALL = 4_096;
-
-    /** Receives leave this part of the budget free, so that long polls never crowd out sends and acknowledgements. */
-    private static final int PART_RESERVED_FOR_SHORT_CALLS = 8;
-
-    private final Budget budget;
+    private final CallBudget budget;
     private @Nullable PeerConnection connection;
     private volatile Consumer<Status> refuse = status -> {};
     private long held;
@@ -29,24 +23,18 @@ final class CallMemory extends ServerStreamTracer {
     private long plainBytes;
     private boolean ended;
 
-    /** The limit for all calls. */
-    static final class Budget extends ServerStreamTracer.Factory {
-        private final long capacity;
-        private final AtomicLong used = new AtomicLong();
-
-        Budget(MemoryPool memory) {
-            capacity = memory.capacityBytes();
-            memory.countBy(used::get);
-        }
-
-        @Override
-        public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-            return new CallMemory(this);
-        }
+    private CallMemory(CallBudget budget) {
+        this.budget = budget;
     }
 
-    private CallMemory(Budget budget) {
-        this.budget = budget;
+    /** Creates the tracer of each call. */
+    static ServerStreamTracer.Factory within(CallBudget budget) {
+        return new ServerStreamTracer.Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return new CallMemory(budget);
+            }
+        };
     }
 
     @Override
@@ -60,14 +48,12 @@ final class CallMemory extends ServerStreamTracer {
             connection = on;
         }
         refuse = refusal;
-        received(BYTES_PER_CALL, BYTES_PER_CALL);
+        received(CallBudget.BYTES_PER_CALL, CallBudget.BYTES_PER_CALL);
     }
 
     /** How many more bytes the connection should queue. This reaches zero well before the connection is closed. */
     synchronized long room() {
-        long own = connection == null ? 0 : connection.heldBytes().get();
-        long free = budget.capacity - budget.used.get();
-        return Math.min((free - 2 * own) / 2, free - budget.capacity / PART_RESERVED_FOR_SHORT_CALLS);
+        return budget.room(connection == null ? 0 : connection.heldBytes().get());
     }
 
     @Override
@@ -123,6 +109,6 @@ final class CallMemory extends ServerStreamTracer {
             return true;
         }
         held += bytes;
-        return connection.heldBytes().addAndGet(bytes) <= budget.capacity - budget.used.addAndGet(bytes);
+        return budget.add(bytes, connection.heldBytes().addAndGet(bytes));
     }
 }

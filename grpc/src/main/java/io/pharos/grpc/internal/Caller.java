@@ -3,24 +3,17 @@ package io.pharos.grpc.internal;
 import apache.rocketmq.v2.Code;
 import io.grpc.Metadata;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.FrontEndCaller;
 import io.pharos.protocol.auth.Credential;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.remoting.access.AddressList;
-import io.pharos.remoting.frontend.internal.VerifiedConnection;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The client of one call, as the broker sees it. It is open until the call is cancelled. Thread-safe. */
-final class Caller implements VerifiedConnection {
+/** The client of one gRPC call. Thread-safe. */
+final class Caller extends FrontEndCaller {
     private static final Metadata.Key<String> CLIENT_ID = header("x-mq-client-id");
     private static final Metadata.Key<String> DATE = header("x-mq-date-time");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
@@ -34,10 +27,9 @@ final class Caller implements VerifiedConnection {
     private final @Nullable String version;
     private final @Nullable String accessKey;
     private final @Nullable Credential credential;
-    private final CompletableFuture<Void> aborted = new CompletableFuture<>();
-    private volatile boolean cancelled;
 
     Caller(PeerConnection connection, Metadata headers, BrokerCore core) {
+        super(connection.peer());
         this.connection = connection;
         clientId = Objects.requireNonNullElse(headers.get(CLIENT_ID), "");
         language = headers.get(LANGUAGE);
@@ -57,6 +49,7 @@ final class Caller implements VerifiedConnection {
 
     /** The same client after its call has ended. */
     private Caller(Caller call) {
+        super(call.connection.peer());
         connection = call.connection;
         clientId = call.clientId;
         language = call.language;
@@ -103,15 +96,17 @@ final class Caller implements VerifiedConnection {
     }
 
     @Override
-    public void afterPendingRequests(Runnable task) {
-        try {
-            connection.eventLoop().execute(task);
-        } catch (RejectedExecutionException stopped) {
-            task.run();
-        }
+    public Executor eventLoop() {
+        return connection.eventLoop();
     }
 
-    String clientId() {
+    @Override
+    public boolean isStateless() {
+        return false;
+    }
+
+    @Override
+    public String clientId() {
         return clientId;
     }
 
@@ -133,72 +128,8 @@ final class Caller implements VerifiedConnection {
         return new Caller(this);
     }
 
-    /** The call was cancelled or its connection has closed, before the whole response was written. */
-    void abort() {
-        cancel();
-        aborted.complete(null);
-    }
-
-    void whenAborted(Runnable action) {
-        CompletableFuture<Void> unused = aborted.thenRun(action);
-    }
-
-    void cancel() {
-        cancelled = true;
-    }
-
-    @Override
-    public long id() {
-        return connection.peer().id();
-    }
-
-    @Override
-    public String peer() {
-        return connection.peer().address();
-    }
-
-    @Override
-    public boolean comesFrom(AddressList allowed) {
-        return connection.peer().comesFrom(allowed);
-    }
-
-    @Override
-    public Set<String> certificateNames() {
-        return connection.peer().certificateNames();
-    }
-
-    @Override
-    public long heardNanos() {
-        return 0;
-    }
-
-    @Override
-    public void noticeLossWithin(Duration within) {
-        // HTTP/2 pings detect a lost peer.
-    }
-
-    @Override
-    public boolean isOpen() {
-        return !cancelled;
-    }
-
     @Override
     public boolean isPeerConnected() {
         return connection.peer().channel().isActive();
-    }
-
-    @Override
-    public CompletableFuture<Command> call(Request request, Duration timeout) {
-        return CompletableFuture.failedFuture(new IOException("a gRPC call accepts no requests"));
-    }
-
-    @Override
-    public CompletableFuture<Void> notify(Request request) {
-        return CompletableFuture.failedFuture(new IOException("a gRPC call accepts no requests"));
-    }
-
-    @Override
-    public void close() {
-        cancel();
     }
 }

@@ -9,6 +9,7 @@ import apache.rocketmq.v2.Settings;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.Renewals;
+import io.pharos.broker.frontend.internal.call.Brokers;
 import io.pharos.broker.memory.internal.CreationRequests;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;

@@ -2,9 +2,10 @@ package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.Endpoints;
-import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.Settings;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.message.MessageKind;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -21,8 +22,8 @@ record Entrance(BrokerCore core, Brokers brokers) {
     }
 
     /** A producer that keeps its first route depends on this broker for the messages that it retries nowhere else. */
-    void sent(Caller caller, MessageType type) {
-        if ((type == MessageType.FIFO || type == MessageType.TRANSACTION)
+    void sent(Caller caller, MessageKind kind) {
+        if ((kind == MessageKind.FIFO || kind == MessageKind.TRANSACTION)
                 && !brokers.isProxy()
                 && caller.sdk().has(Sdk.Bug.KEEPS_FIRST_ROUTE)) {
             core.enteringClients().pinned().add(caller.clientId(), caller.connection());

@@ -8,9 +8,11 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.call.CallBudget;
 import io.pharos.broker.memory.internal.MemoryBudget;
-import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
@@ -29,7 +31,6 @@ final class GrpcServer {
     /** A push consumer of a FIFO group keeps one call open for each queue. */
     private static final int MAX_CALLS_PER_CONNECTION = 4_096;
 
-    private static final int MAX_EVENT_LOOPS = 4;
     private static final int FLOW_CONTROL_WINDOW = 4 << 20;
     private static final int INFLATE_QUEUE = 1_000;
     private static final long PING_AFTER_SECONDS = 20;
@@ -73,17 +74,12 @@ final class GrpcServer {
         GRPC_LOG.setLevel(Level.SEVERE);
         System.setProperty(ACCEPT_OLD_GENERATED_CODE, "true");
         BrokerConfig config = core.config();
-        int threads = config.whole(ServerKeys.EVENT_LOOP_THREADS);
         loops = new MultiThreadIoEventLoopGroup(
-                threads > 0
-                        ? threads
-                        : Math.max(
-                                1,
-                                Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors() / 2)),
+                core.eventLoopThreads(),
                 new DefaultThreadFactory("grpc", true),
                 NioIoHandler.newFactory());
         int maxRequestBytes = config.whole(ServerKeys.FRAME_LIMIT);
-        Brokers brokers = new Brokers(core);
+        Brokers brokers = new Brokers(core, "gRPC", config.get(BrokerKeys.GRPC_ROUTE_MODE).equals("PROXY"));
         sessions = new ClientSessions(core, brokers, memory.heapBytes());
         api = new MessagingApi(core, brokers, sessions, inflating, memory.heapBytes());
         Duration idle = Duration.ofSeconds(config.get(ServerKeys.IDLE_SECONDS));
@@ -102,7 +98,7 @@ final class GrpcServer {
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(idle.toSeconds(), TimeUnit.SECONDS)
                 .addStreamTracerFactory(
-                        new CallMemory.Budget(memory.reserve(MemoryPool.Use.GRPC_CALLS, 3L * maxRequestBytes)))
+                        CallMemory.within(new CallBudget(memory, config)))
                 .addService(api.definition())
                 .build();
         try {

@@ -6,6 +6,8 @@ import apache.rocketmq.v2.OffsetOption;
 import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import apache.rocketmq.v2.SyncLiteSubscriptionResponse;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.receive.ReadableBrokers;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.extension.GrpcCall;
 import io.pharos.protocol.frame.Reply;

@@ -10,14 +10,14 @@ import apache.rocketmq.v2.SystemProperties;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.pharos.broker.frontend.internal.message.ReservedProperties;
+import io.pharos.broker.frontend.internal.message.StoredMessages;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.json.Json;
-import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -34,10 +34,6 @@ final class OutgoingMessages {
 
     private OutgoingMessages() {}
 
-    static boolean isCompressed(MessageRecord record) {
-        return (record.sysFlag() & SysFlag.COMPRESSED) != 0;
-    }
-
     /** The message owns its bytes. */
     static Message.Builder of(MessageRecord record, Resource topic, DigestType digest) {
         Message.Builder message = Message.newBuilder().setTopic(topic);
@@ -48,7 +44,7 @@ final class OutgoingMessages {
                 .setStoreHost(record.storeHost().toString())
                 .setQueueId(record.queueId())
                 .setQueueOffset(record.queueOffset())
-                .setDeliveryAttempt(Math.max(0, Math.min(record.reconsumeTimes(), Integer.MAX_VALUE - 1)) + 1);
+                .setDeliveryAttempt(StoredMessages.attemptOf(record));
         Map<String, String> properties = MessageProperties.parse(record.properties());
         properties.forEach((name, value) -> {
             if (ReservedProperties.isHidden(name)) {
@@ -58,7 +54,7 @@ final class OutgoingMessages {
             }
         });
         if (system.getMessageId().isEmpty()) {
-            system.setMessageId(MessageId.text(record.storeHost(), record.physicalOffset()));
+            system.setMessageId(StoredMessages.idOf(record));
         }
         if (system.getBornHost().isEmpty()) {
             system.setBornHost(record.bornHost().address());
@@ -106,7 +102,7 @@ final class OutgoingMessages {
     private static void setBody(Message.Builder message, MessageRecord record, DigestType digest) {
         byte[] body = Json.bytes(record.body());
         Encoding encoding = Encoding.IDENTITY;
-        if (isCompressed(record)) {
+        if (StoredMessages.isCompressed(record)) {
             try {
                 body = BodyCodec.decompress(record.sysFlag(), body);
             } catch (IOException corrupt) {

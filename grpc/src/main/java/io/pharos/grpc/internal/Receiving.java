@@ -9,22 +9,26 @@ import apache.rocketmq.v2.Resource;
 import io.grpc.Deadline;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.Renewals;
-import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.call.Handles;
+import io.pharos.broker.frontend.internal.call.Traces;
+import io.pharos.broker.frontend.internal.receive.ConsumedTopics;
+import io.pharos.broker.frontend.internal.receive.Delivery;
+import io.pharos.broker.frontend.internal.receive.TopicPops;
+import io.pharos.broker.frontend.internal.receive.TopicReceives;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
-import io.pharos.protocol.frame.LentBody;
-import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.protocol.message.Records;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** ReceiveMessage. Thread-safe. */
@@ -34,15 +38,6 @@ final class Receiving {
 
     /** Kept free of the call's deadline, for the response. */
     private static final long RESPONSE_MILLIS = 1_000;
-
-    /** The most bytes of a response, except that its first message may have any size. */
-    private static final long MAX_RESPONSE_BYTES = 8 << 20;
-
-    /**
-     * A client may be unable to receive a message of this size. It therefore has a response of its own, and a cancelled
-     * call counts as its delivery attempt. In the end it becomes a dead letter, and no other message shares its fate.
-     */
-    private static final int LARGE_BODY_BYTES = 1 << 20;
 
     private final BrokerCore core;
     private final Brokers brokers;
@@ -84,24 +79,22 @@ final class Receiving {
         }
         // A lite simple consumer only ever names the first broker of its route.
         boolean namesBroker = pops.lite() == null || request.getAutoRenew();
+        Consumer<Handles.Receipt> stopRenewing = receipt -> sessions.stopRenewing(caller, receipt.text());
         TopicReceives.Options options = new TopicReceives.Options(
                 namesBroker ? request.getMessageQueue().getBroker().getName() : "",
                 renewals == null || attemptId == null || !repeatsAttempts ? null : renewals.brokerOf(attemptId),
                 waitMillis,
-                topicsHeldUp(request, pops),
-                late -> new Delivery(request, caller, late).finish(0));
+                topicsHeldUp(request, caller, pops),
+                late -> new Delivery(pops, late, stopRenewing).giveBack());
         CompletableFuture<TopicPops.Found> popped =
                 push == null || repeatsAttempts || !caller.sdk().pausesWhenCacheIsFull()
                         ? receives.receive(pops, options)
                         : receiveInWindow(pops, options, push);
         return popped.thenCompose(found -> {
-            Delivery delivery = new Delivery(request, caller, found);
-            Executor executor = delivery.records.stream().anyMatch(OutgoingMessages::isCompressed)
-                    ? inflating
-                    : caller.connection().eventLoop();
-            return CompletableFuture.completedFuture(delivery)
-                    .thenApplyAsync(same -> same.convert(memory, renewals, attemptId), executor)
-                    .whenComplete((messages, failure) -> delivery.finish(messages == null ? 0 : messages.size()));
+            Messages response = new Messages(request, caller, memory, renewals, attemptId);
+            return new Delivery(pops, found, stopRenewing)
+                    .deliver(response, traces, inflating)
+                    .thenApply(count -> response.finish());
         });
     }
 
@@ -114,15 +107,15 @@ final class Receiving {
                 ? receives.receive(granted, options)
                 : room.thenComposeAsync(
                         free -> receives.receive(granted, options),
-                        pops.caller().connection().eventLoop());
+                        pops.caller().eventLoop());
     }
 
     /** The client's other topics, if it cannot receive from them while this receive waits. */
-    private List<ConsumedTopics.Topic> topicsHeldUp(ReceiveMessageRequest request, TopicPops pops) {
-        ClientSession session = sessions.find(pops.caller());
+    private List<ConsumedTopics.Topic> topicsHeldUp(ReceiveMessageRequest request, Caller caller, TopicPops pops) {
+        ClientSession session = sessions.find(caller);
         if (session == null
                 || pops.lite() != null
-                || (request.getAutoRenew() && !pops.caller().sdk().has(Sdk.Bug.SHARES_RECEIVE_THREADS))) {
+                || (request.getAutoRenew() && !caller.sdk().has(Sdk.Bug.SHARES_RECEIVE_THREADS))) {
             return List.of();
         }
         session.topics().received(pops.terms(), core.clock().monotonicNanos());
@@ -224,74 +217,65 @@ final class Receiving {
         return Math.max(0, Math.min(waitMillis, MAX_WAIT_MILLIS));
     }
 
-    /** The messages of one pop on their way to the client. */
-    private final class Delivery {
+    /** The messages of one response. */
+    private final class Messages implements Delivery.Response<Message.Builder> {
         private final ReceiveMessageRequest request;
         private final Caller caller;
-        private final Reply reply;
-        private final Runnable release;
-        private final List<MessageRecord> records;
-        private final List<Handles.Receipt> receipts;
+        private final CallMemory memory;
+        private final @Nullable Renewals renewals;
+        private final @Nullable String attemptId;
+        private final Resource topic;
+        private final DigestType digest;
+        private final BooleanSupplier mayBeLost;
+        private final List<Message> messages = new ArrayList<>();
 
-        /** Whether the first message is large or cannot be converted, so that its delivery counts in any case. */
-        private boolean firstCounts;
-
-        Delivery(ReceiveMessageRequest request, Caller caller, TopicPops.Found found) {
-            Reply popped = found.reply();
-            release = found.release();
+        Messages(
+                ReceiveMessageRequest request,
+                Caller caller,
+                CallMemory memory,
+                @Nullable Renewals renewals,
+                @Nullable String attemptId) {
             this.request = request;
             this.caller = caller;
-            LentBody lent = popped.lent();
-            // A redelivered record is lent in pieces.
-            boolean whole = lent != null
-                    && lent.parts().stream()
-                            .allMatch(part -> MessageRecord.at(part, part.position(), part.limit()) != null);
-            reply = whole ? popped : popped.owned();
-            records = (whole && lent != null ? lent.parts() : List.of(reply.body()))
-                    .stream().flatMap(part -> Records.of(part).stream()).toList();
-            receipts = records.stream().map(found.receiptOf()).toList();
+            this.memory = memory;
+            this.renewals = renewals;
+            this.attemptId = attemptId;
+            topic = Resources.repeatable(request.getMessageQueue().getTopic());
+            digest = caller.sdk().bodyDigest();
+            mayBeLost = caller.connection().mayLoseResponseOf(core.clock().monotonicNanos());
         }
 
-        /** The first messages, as far as the client still waits and reads. */
-        List<Message> convert(CallMemory memory, @Nullable Renewals renewals, @Nullable String attemptId) {
-            List<Message> messages = new ArrayList<>(records.size());
-            Resource topic = Resources.repeatable(request.getMessageQueue().getTopic());
-            DigestType digest = caller.sdk().bodyDigest();
-            BooleanSupplier mayBeLost =
-                    caller.connection().mayLoseResponseOf(core.clock().monotonicNanos());
-            long room = renewals != null && renewals.isClosed() ? 0 : Math.min(memory.room(), MAX_RESPONSE_BYTES);
-            for (int i = 0; i < records.size() && room > 0 && caller.isOpen(); i++) {
-                Message.Builder message;
-                try {
-                    message = OutgoingMessages.of(records.get(i), topic, digest);
-                } catch (RuntimeException unconvertible) {
-                    if (i > 0) {
-                        break;
-                    }
-                    firstCounts = true;
-                    throw unconvertible;
-                }
-                if (message.getBody().size() >= LARGE_BODY_BYTES) {
-                    if (i > 0) {
-                        break;
-                    }
-                    firstCounts = true;
-                    room = 0;
-                }
-                String handle = receipts.get(i).text();
-                message.getSystemPropertiesBuilder()
-                        .setReceiptHandle(handle)
-                        .setInvisibleDuration(
-                                renewals == null
-                                        ? request.getInvisibleDuration()
-                                        : Resources.duration(Renewals.LEASE_MILLIS));
-                if (renewals != null) {
-                    renewals.add(handle, receipts.get(i), attemptId, firstCounts, mayBeLost);
-                }
-                messages.add(message.build());
-                room -= messages.get(i).getSerializedSize();
-                traces.received(caller, receipts.get(i), messages.get(i));
+        @Override
+        public long room() {
+            return renewals != null && renewals.isClosed() ? 0 : memory.room();
+        }
+
+        @Override
+        public Message.Builder convert(MessageRecord record) {
+            return OutgoingMessages.of(record, topic, digest);
+        }
+
+        @Override
+        public int bodyBytes(Message.Builder message) {
+            return message.getBody().size();
+        }
+
+        @Override
+        public long add(Message.Builder message, Handles.Receipt receipt, boolean counts) {
+            String handle = receipt.text();
+            message.getSystemPropertiesBuilder()
+                    .setReceiptHandle(handle)
+                    .setInvisibleDuration(
+                            renewals == null ? request.getInvisibleDuration() : Resources.duration(Renewals.LEASE_MILLIS));
+            if (renewals != null) {
+                renewals.add(handle, receipt, attemptId, counts, mayBeLost);
             }
+            Message built = message.build();
+            messages.add(built);
+            return built.getSerializedSize();
+        }
+
+        List<Message> finish() {
             ClientSession session = isPaced(request) ? sessions.find(caller) : null;
             if (session != null) {
                 List<String> handles = messages.stream()
@@ -300,35 +284,6 @@ final class Receiving {
                 session.pace().delivered(topic.getName(), handles);
             }
             return messages;
-        }
-
-        /** Gives back the messages after those that were delivered. */
-        void finish(int delivered) {
-            release.run();
-            LentBody lent = reply.lent();
-            if (lent != null) {
-                lent.release();
-            }
-            int kept = firstCounts ? 1 : delivered;
-            giveBack(caller, receipts.subList(kept, receipts.size()), false);
-            giveBackIfAborted(caller, receipts.subList(0, kept), firstCounts);
-        }
-    }
-
-    /** Keeps only the receipts, not the records. */
-    private void giveBackIfAborted(Caller caller, List<Handles.Receipt> receipts, boolean counts) {
-        caller.whenAborted(() -> giveBack(caller, receipts, counts));
-    }
-
-    /** Makes messages that did not reach the client visible again. {@code counts} makes that a delivery attempt. */
-    private void giveBack(Caller caller, List<Handles.Receipt> receipts, boolean counts) {
-        for (Handles.Receipt receipt : receipts) {
-            sessions.stopRenewing(caller, receipt.text());
-            CompletableFuture<Reply> unused = brokers.call(
-                    caller.detached(),
-                    receipt.brokerName(),
-                    receipt.topic(),
-                    new ChangeInvisibleTime(receipt.ack(), 0, !counts));
         }
     }
 }

@@ -16,6 +16,10 @@ import apache.rocketmq.v2.QueryRouteResponse;
 import apache.rocketmq.v2.Resource;
 import com.google.common.net.InetAddresses;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.BrokerEndpoints;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.message.MessageKind;
+import io.pharos.broker.frontend.internal.send.SendTargets;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
@@ -175,13 +179,8 @@ final class Routes {
         return writable ? Permission.WRITE : Permission.NONE;
     }
 
-    /** By a topic's attribute {@code message.type}. A topic without one accepts all types that need no such topic. */
-    static List<MessageType> acceptedTypes(String attribute) {
-        return switch (attribute) {
-            case "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE" ->
-                List.of(MessageType.valueOf(attribute));
-            default -> List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
-        };
+    private static List<MessageType> acceptedTypes(String attribute) {
+        return MessageKind.acceptedBy(attribute).stream().map(kind -> MessageType.valueOf(kind.name())).toList();
     }
 
     /** The network in which this broker has advertised an address of the client's access point; empty for its own. */

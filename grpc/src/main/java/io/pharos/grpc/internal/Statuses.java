@@ -3,6 +3,8 @@ package io.pharos.grpc.internal;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
 import io.pharos.base.Clock;
+import io.pharos.broker.frontend.internal.call.Failures;
+import io.pharos.broker.frontend.internal.message.InvalidInput;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -12,7 +14,6 @@ import io.pharos.remoting.LogLimiter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -42,16 +43,19 @@ final class Statuses {
         if (failure == null) {
             return OK;
         }
-        Throwable cause = causeOf(failure);
+        Throwable cause = Failures.causeOf(failure);
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof ApiException refusal) {
             return of(refusal.code(), message);
+        }
+        if (cause instanceof InvalidInput invalid) {
+            return of(codeOf(invalid.part()), message);
         }
         if (cause instanceof RequestFailed refusal) {
             if (RefusalCause.of(refusal) == RefusalCause.DELAY_TOO_LONG) {
                 return of(Code.ILLEGAL_DELIVERY_TIME, refusal.remark());
             }
-            return of(isDenial(refusal) ? Code.UNAUTHORIZED : codeOf(refusal.code()), refusal.remark());
+            return of(Failures.isDenial(refusal) ? Code.UNAUTHORIZED : codeOf(refusal.code()), refusal.remark());
         }
         if (cause instanceof RejectedExecutionException) {
             return of(Code.TOO_MANY_REQUESTS, "the broker is busy; try again later");
@@ -68,35 +72,30 @@ final class Statuses {
         return of(Code.INTERNAL_SERVER_ERROR, "the call failed inside the broker; its log has the cause");
     }
 
-    static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
-    /** Whether the broker has refused a request with a response code. */
-    static boolean isRefusal(@Nullable Throwable failure, int responseCode) {
-        return failure != null && causeOf(failure) instanceof RequestFailed refusal && refusal.code() == responseCode;
-    }
-
-    /** Whether access control has refused the caller. */
-    static boolean isDenial(Throwable failure) {
-        RefusalCause cause = causeOf(failure) instanceof RequestFailed refusal ? RefusalCause.of(refusal) : null;
-        return cause == RefusalCause.UNAUTHENTICATED || cause == RefusalCause.MISSING_RIGHT;
-    }
-
-    /** Whether a broker group has no master that responds. */
-    static boolean isOutage(Throwable failure) {
-        Throwable cause = causeOf(failure);
-        return cause instanceof IOException
-                || cause instanceof TimeoutException
-                || isRefusal(cause, ResponseCode.SERVICE_NOT_AVAILABLE);
-    }
-
     /** The status of a call with several entries. */
     static Status ofAll(List<Status> entries) {
         Status first = entries.get(0);
         return entries.stream().allMatch(entry -> entry.getCode() == first.getCode())
                 ? first
                 : of(Code.MULTIPLE_RESULTS, "the entries have different results");
+    }
+
+    private static Code codeOf(InvalidInput.Part part) {
+        return switch (part) {
+            case EMPTY_BODY -> Code.MESSAGE_BODY_EMPTY;
+            case BODY_SIZE -> Code.MESSAGE_BODY_TOO_LARGE;
+            case PROPERTIES_SIZE -> Code.MESSAGE_PROPERTIES_TOO_LARGE;
+            case PROPERTY -> Code.ILLEGAL_MESSAGE_PROPERTY_KEY;
+            case TAG -> Code.ILLEGAL_MESSAGE_TAG;
+            case LOOKUP_KEY -> Code.ILLEGAL_MESSAGE_KEY;
+            case ORDERING_KEY -> Code.ILLEGAL_MESSAGE_GROUP;
+            case ID -> Code.ILLEGAL_MESSAGE_ID;
+            case KIND -> Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE;
+            case TOPIC -> Code.ILLEGAL_TOPIC;
+            case RECEIPT -> Code.INVALID_RECEIPT_HANDLE;
+            case TRANSACTION_ID -> Code.INVALID_TRANSACTION_ID;
+            case OTHER -> Code.BAD_REQUEST;
+        };
     }
 
     private static Code codeOf(int responseCode) {

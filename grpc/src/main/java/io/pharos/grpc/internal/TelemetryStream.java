@@ -10,6 +10,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.ServerCall;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.Brokers;
 import io.pharos.protocol.extension.GrpcCall;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -32,6 +32,7 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.pharos.broker.frontend.internal.Renewals;
+import io.pharos.broker.frontend.internal.call.Handles;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.auth.SignedRequest;

@@ -27,6 +27,7 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.pharos.base.Clock;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.Handles;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;

@@ -1,6 +1,7 @@
 package io.pharos.broker.memory.internal;
 
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,12 +11,14 @@ import java.util.function.LongSupplier;
 public final class MemoryPool {
     private final Use use;
     private final long capacityBytes;
-    private volatile LongSupplier usedBytes = () -> 0;
+    private final AtomicLong counted = new AtomicLong();
+    private volatile LongSupplier usedBytes = counted::get;
 
     /** What a pool holds, with its parts of the heap and its largest size. */
     public enum Use {
         TIER_CACHE(8, Long.MAX_VALUE),
         DELAYED_SENDS(4, 64L << 20),
+        /** The calls of the gRPC and HTTP APIs. */
         GRPC_CALLS(16, 256L << 20);
 
         private final int parts;
@@ -30,6 +33,11 @@ public final class MemoryPool {
     MemoryPool(Use use, long bytesPerPart, long minBytes) {
         this.use = use;
         capacityBytes = Math.max(minBytes, Math.min(use.maxBytes, bytesPerPart * use.parts));
+    }
+
+    /** Counts bytes for owners that share the pool, instead of {@link #countBy}. Returns the bytes in use. */
+    public long add(long bytes) {
+        return counted.addAndGet(bytes);
     }
 
     /** Sets the source of the bytes in use. */

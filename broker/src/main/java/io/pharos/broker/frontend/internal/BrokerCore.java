@@ -17,6 +17,7 @@ import io.pharos.remoting.Connection;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.remoting.internal.PortGuard;
 import io.pharos.server.ServerMetrics;
+import io.pharos.server.config.ServerKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,12 @@ public interface BrokerCore {
     EnteringClients enteringClients();
 
     PortGuard portGuard();
+
+    /** How many event loops a front end runs. */
+    default int eventLoopThreads() {
+        int configured = config().whole(ServerKeys.EVENT_LOOP_THREADS);
+        return configured > 0 ? configured : Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+    }
 
     ServerMetrics metrics();
 

@@ -194,7 +194,7 @@ public final class Attempts {
                     case PUSH -> last.hasFailed;
                     case POLLING -> last.holder.isConnected();
                     case FORWARDED -> hasPoppedWithin(last.holder, last.invisibleMillis / 2);
-                    case ISOLATED -> true;
+                    case STATELESS, ISOLATED -> true;
                 };
     }
 

@@ -24,6 +24,8 @@ public record Holder(String id, Kind kind, KeyRuns runs, Connection connection) 
         POLLING,
         /** The same through another broker, so that only its pops show that it runs. */
         FORWARDED,
+        /** A client of the HTTP API, whose connections say nothing about it. Any end is a failure. */
+        STATELESS,
         /** Pharos's listener, which has waited for its other calls before this pop. Any end is a failure. */
         ISOLATED
     }

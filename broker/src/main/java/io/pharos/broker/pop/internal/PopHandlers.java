@@ -124,9 +124,9 @@ public final class PopHandlers {
                 : delivered(request, isBulk, holder, runs, popped));
     }
 
-    /** A remoting consumer of Apache RocketMQ is not known to be a push consumer before its heartbeat, so only gRPC gets runs. */
+    /** A remoting consumer of Apache RocketMQ is not known to be a push consumer before its heartbeat, so only the front ends get runs. */
     private static KeyRuns runsOf(Holder.Kind kind, Exchange exchange) {
-        boolean isSimpleConsumer = kind == Holder.Kind.FORWARDED
+        boolean isSimpleConsumer = kind == Holder.Kind.FORWARDED || kind == Holder.Kind.STATELESS
                 || (kind == Holder.Kind.POLLING && exchange.connection() instanceof VerifiedConnection);
         return isSimpleConsumer ? KeyRuns.IF_GROUP_ALLOWS : KeyRuns.NEVER;
     }
@@ -136,6 +136,9 @@ public final class PopHandlers {
         int bulkMessages = BulkPop.maxMessagesOf(header);
         if (bulkMessages > 0) {
             return bulkMessages == 1 && request.queueId() >= 0 ? Holder.Kind.ISOLATED : Holder.Kind.POLLING;
+        }
+        if (NamedPop.isStateless(header)) {
+            return Holder.Kind.STATELESS;
         }
         if (PushPop.isPush(header) || members.isPushConsumer(request.group(), exchange.connection())) {
             return Holder.Kind.PUSH;

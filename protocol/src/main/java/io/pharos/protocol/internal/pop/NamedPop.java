@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param subscribedMillisAgo for how long the client has had the topic; 0 if it waits for this response before it counts as
  *     subscribed
  * @param batchSize raises the limit of a gRPC receive as a {@link BulkPop} does, without its other effects; 0 for none
+ * @param stateless whether the client keeps no connection, so that the broker cannot notice its crash
  */
-public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, int batchSize) implements Request {
+public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, int batchSize, boolean stateless) implements Request {
     /** How long a client that subscribes waits for the response at least. */
     public static final long JOIN_MILLIS = 2_000;
 
@@ -25,6 +26,7 @@ public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, i
 
     private static final String AGE_FIELD = "pharosSubscribedAgo";
     private static final String BATCH_SIZE_FIELD = "pharosBatchSize";
+    private static final String STATELESS_FIELD = "pharosStateless";
     private static final String FIELD = "pharosClientId";
     private static final int MAX_ID_CHARS = 255;
 
@@ -33,13 +35,18 @@ public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, i
     }
 
     public NamedPop(Request pop, String clientId, long subscribedMillisAgo) {
-        this(pop, clientId, subscribedMillisAgo, 0);
+        this(pop, clientId, subscribedMillisAgo, 0, false);
     }
 
     /** The batch size in the header of a pop; 0 if it has none. */
     public static int batchSizeOf(ExtFields request) {
         Long size = new FieldReader("POP_MESSAGE", request).optionalNumber(BATCH_SIZE_FIELD, 1, Integer.MAX_VALUE);
         return size == null ? 0 : (int) Math.min(size, BulkPop.MAX_MESSAGES);
+    }
+
+    /** Reads the header of a pop. */
+    public static boolean isStateless(ExtFields request) {
+        return request.get(STATELESS_FIELD) != null;
     }
 
     /** The age in the header of a pop. */
@@ -77,6 +84,9 @@ public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, i
         }
         if (batchSize > 0) {
             all.put(BATCH_SIZE_FIELD, batchSize);
+        }
+        if (stateless) {
+            all.put(STATELESS_FIELD, true);
         }
         return all.put(FIELD, clientId).build();
     }

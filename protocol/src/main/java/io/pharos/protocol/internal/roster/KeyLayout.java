@@ -1,17 +1,20 @@
 package io.pharos.protocol.internal.roster;
 
+import io.pharos.protocol.internal.order.KeyedSend;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queues over which the ordering keys, idempotency keys and lite topics of one topic are spread, for the Java client and the
@@ -46,6 +49,24 @@ public final class KeyLayout {
     /** The number of queues that accept sends. */
     public static int writable(QueueData queues) {
         return (queues.permission() & Permission.WRITE) == 0 ? 0 : Math.max(0, queues.writeQueues());
+    }
+
+    /** Chooses among groups that are sorted by name; null if there is none. Producers of all versions must agree on this formula. */
+    public static @Nullable String groupOfIdempotencyKey(int keyHash, Collection<String> groups) {
+        String best = null;
+        long bestScore = Long.MIN_VALUE;
+        for (String group : groups) {
+            long score = ((long) group.hashCode() << Integer.SIZE) | Integer.toUnsignedLong(keyHash);
+            // The finalizer of SplitMix64.
+            score = (score ^ (score >>> 30)) * 0xBF58476D1CE4E5B9L;
+            score = (score ^ (score >>> 27)) * 0x94D049BB133111EBL;
+            score ^= score >>> 31;
+            if (best == null || score > bestScore) {
+                best = group;
+                bestScore = score;
+            }
+        }
+        return best;
     }
 
     /** The remedy for sends that fail because their group is down. */

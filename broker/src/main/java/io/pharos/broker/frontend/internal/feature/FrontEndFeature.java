@@ -21,6 +21,7 @@ import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.EnteringClients;
 import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.frontend.internal.TraceWriter;
+import io.pharos.broker.frontend.internal.message.TopicTraits;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.registration.internal.feature.NameServers;
@@ -134,8 +135,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         broker.requests(query(GetGrpcEndpoint.SPEC).sentBy(Authorization.Audience.ANYBODY))
                 .onEventLoop(
                         GetGrpcEndpoint.SPEC,
-                        Handler.answering((request, exchange) ->
-                                Reply.ok(grpcEndpoint(request.topic()).toExt())));
+                        Handler.answering((request, exchange) -> Reply.ok(describe(request.topic()))));
         for (RequestDescriptor<GrpcCall> call : List.of(
                 query(GrpcCall.ROUTE).or(Action.PUB, Action.SUB),
                 client(GrpcCall.PRODUCER, Action.PUB),
@@ -159,6 +159,12 @@ public final class FrontEndFeature implements Feature, BrokerCore {
             stopGrpc.run();
             cluster.close();
         });
+    }
+
+    private ExtFields describe(String topic) {
+        ExtFields endpoint = grpcEndpoint(topic).toExt();
+        TopicConfig known = topic(topic);
+        return known == null ? endpoint : TopicTraits.of(known).addWindowTo(endpoint);
     }
 
     private ListGrpcClients.Answer grpcClients() {

@@ -1,4 +1,4 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.call;
 
 import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
 import com.github.benmanes.caffeine.cache.Caffeine;

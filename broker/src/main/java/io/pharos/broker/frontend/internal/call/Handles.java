@@ -1,7 +1,7 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.call;
 
-import apache.rocketmq.v2.Code;
 import io.pharos.broker.frontend.internal.LeaseReceipt;
+import io.pharos.broker.frontend.internal.message.InvalidInput;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.Quoted;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * The opaque texts that name a delivery or a half message. They hold no server state, so they survive a restart and a
  * failover. A checksum detects a text that was changed, or is used with another group or topic; it is no secret.
  */
-final class Handles {
+public final class Handles {
     private static final String SEPARATOR = ":";
 
     private Handles() {}
 
     /** A receipt handle. It has no expiry time, so changing the invisible time keeps it valid. */
-    record Receipt(
+    public record Receipt(
             String group,
             String topic,
             PopReceipt receipt,
@@ -33,12 +33,13 @@ final class Handles {
         /** The first number has the retry flag in its low bits, and the instance of a broadcast above them. */
         private static final int FLAG_BITS = 2;
 
-        Receipt(String group, String topic, PopReceipt receipt, long physicalOffset) {
+        /** For a message that is not from a lite topic. */
+        public Receipt(String group, String topic, PopReceipt receipt, long physicalOffset) {
             this(group, topic, receipt, physicalOffset, null);
         }
 
         /** That of a lite topic starts with its name and a slash. */
-        String text() {
+        public String text() {
             String prefix = liteTopic == null ? "" : liteTopic + "/";
             return prefix
                     + seal(
@@ -51,13 +52,14 @@ final class Handles {
                             physicalOffset);
         }
 
-        static Receipt parse(String group, String topic, String text) {
+        /** Throws {@link InvalidInput} unless the text is a handle of this group and topic. */
+        public static Receipt parse(String group, String topic, String text) {
             int slash = text.lastIndexOf('/', text.indexOf(SEPARATOR));
             Fields fields =
                     open(text.substring(0, slash + 1) + group + " " + topic, text.substring(slash + 1), NUMBERS);
             if (fields == null) {
-                throw new ApiException(
-                        Code.INVALID_RECEIPT_HANDLE,
+                throw new InvalidInput(
+                        InvalidInput.Part.RECEIPT,
                         "[" + Quoted.bounded(text)
                                 + "] is no receipt handle of this group and topic; pass the handle of"
                                 + " the received message unchanged");
@@ -89,16 +91,18 @@ final class Handles {
     }
 
     /** A transaction id. */
-    record Transaction(String brokerName, long queueOffset, long physicalOffset) {
-        String text(String topic) {
+    public record Transaction(String brokerName, long queueOffset, long physicalOffset) {
+        /** The id for a producer. */
+        public String text(String topic) {
             return seal(topic, brokerName, queueOffset, physicalOffset);
         }
 
-        static Transaction parse(String topic, String text) {
+        /** Throws {@link InvalidInput} unless the text is a transaction id of this topic. */
+        public static Transaction parse(String topic, String text) {
             Fields fields = open(topic, text, 2);
             if (fields == null) {
-                throw new ApiException(
-                        Code.INVALID_TRANSACTION_ID,
+                throw new InvalidInput(
+                        InvalidInput.Part.TRANSACTION_ID,
                         "[" + Quoted.bounded(text) + "] is no transaction id of this topic; pass the id of the send"
                                 + " result unchanged");
             }

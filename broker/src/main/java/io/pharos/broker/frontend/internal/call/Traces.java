@@ -1,54 +1,56 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.call;
 
-import apache.rocketmq.v2.Message;
-import apache.rocketmq.v2.SystemProperties;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.TraceWriter;
+import io.pharos.broker.frontend.internal.message.PreparedMessage;
+import io.pharos.broker.frontend.internal.message.StoredMessages;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.internal.trace.TraceRecord;
 import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import java.util.Objects;
 
-/** The trace records of gRPC clients, which write none themselves. Thread-safe; no method blocks. */
-final class Traces {
+/** The trace records of the front ends' clients, which write none themselves. Thread-safe; no method blocks. */
+public final class Traces {
     private final BrokerCore core;
     private final TraceWriter writer;
 
-    Traces(BrokerCore core) {
+    /** Writes through the broker's {@link TraceWriter}. */
+    public Traces(BrokerCore core) {
         this.core = core;
         writer = core.traces();
     }
 
     /** A producer has no group, so its topic stands in, as in its sends. */
-    void sent(Caller caller, IncomingMessage message, SendMessage.Answer stored, long beganMillis) {
+    public void sent(FrontEndCaller caller, PreparedMessage message, SendMessage.Answer stored, long beganMillis) {
         if (!writer.isEnabled()) {
             return;
         }
-        TraceRecord.MessageType type = switch (message.type()) {
+        TraceRecord.MessageType type = switch (message.kind()) {
             case TRANSACTION -> TraceRecord.MessageType.HALF;
             case DELAY -> TraceRecord.MessageType.DELAYED;
             case FIFO -> TraceRecord.MessageType.ORDERED;
             default -> TraceRecord.MessageType.NORMAL;
         };
-        Message sent = message.message();
-        String id = Objects.requireNonNullElse(
-                stored.transactionId(), sent.getSystemProperties().getMessageId());
+        String id = Objects.requireNonNullElse(stored.transactionId(), message.id());
         writer.add(
                 caller.peer(),
-                subject(sent.getTopic().getName(), sent, id)
+                subject(message.topic(), message.topic(), id, message.properties())
                         .sent(
                                 beganMillis,
                                 MessageId.parse(stored.msgId()).host().toString(),
-                                sent.getBody().size(),
+                                message.body().remaining(),
                                 core.clock().wallMillis() - beganMillis,
                                 type,
                                 stored.msgId()));
     }
 
-    void ended(Caller caller, EndTransaction end, String brokerName) {
+    /** The commit or rollback of a transaction. */
+    public void ended(FrontEndCaller caller, EndTransaction end, String brokerName) {
         if (writer.isEnabled() && end.decision() != 0) {
             String topic = String.valueOf(end.topic());
             writer.add(
@@ -62,18 +64,18 @@ final class Traces {
         }
     }
 
-    void received(Caller caller, Handles.Receipt receipt, Message message) {
+    /** A delivery to a consumer. */
+    public void received(FrontEndCaller caller, Handles.Receipt receipt, MessageRecord record) {
         if (writer.isEnabled()) {
-            SystemProperties system = message.getSystemProperties();
             writer.add(
                     caller.peer(),
-                    subject(receipt.group(), message, system.getMessageId())
-                            .received(core.clock().wallMillis(), requestId(receipt), system.getDeliveryAttempt() - 1));
+                    subject(receipt.group(), receipt.topic(), StoredMessages.idOf(record), record.properties())
+                            .received(core.clock().wallMillis(), requestId(receipt), StoredMessages.attemptOf(record) - 1));
         }
     }
 
     /** An acknowledgement, or the move to the dead letters. */
-    void processed(Caller caller, Handles.Receipt receipt, String messageId, boolean success) {
+    public void processed(FrontEndCaller caller, Handles.Receipt receipt, String messageId, boolean success) {
         if (writer.isEnabled() && !messageId.isEmpty()) {
             long now = core.clock().wallMillis();
             writer.add(
@@ -92,17 +94,16 @@ final class Traces {
     }
 
     private TraceRecord.Subject subject(String group, String topic, String messageId) {
-        return new TraceRecord.Subject(core.config().get(BrokerKeys.REGION_ID), group, topic, messageId, "", "");
+        return subject(group, topic, messageId, "");
     }
 
-    private TraceRecord.Subject subject(String group, Message message, String messageId) {
-        SystemProperties system = message.getSystemProperties();
+    private TraceRecord.Subject subject(String group, String topic, String messageId, String properties) {
         return new TraceRecord.Subject(
                 core.config().get(BrokerKeys.REGION_ID),
                 group,
-                message.getTopic().getName(),
+                topic,
                 messageId,
-                system.getTag(),
-                String.join(" ", system.getKeysList()));
+                Objects.requireNonNullElse(MessageProperties.get(properties, MessageProperties.TAGS), ""),
+                Objects.requireNonNullElse(MessageProperties.get(properties, MessageProperties.KEYS), ""));
     }
 }

@@ -1,13 +1,14 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.message;
 
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import java.util.Set;
 
 /** Property names that the broker interprets. */
-final class ReservedProperties {
-    static final String MESSAGE_GROUP = "__SHARDINGKEY";
-    static final String BORN_HOST = "__BORNHOST";
-    static final String TRACE_CONTEXT = "TRACE_CONTEXT";
+public final class ReservedProperties {
+    public static final String MESSAGE_GROUP = PopMode.ORDERING_KEY;
+    public static final String BORN_HOST = "__BORNHOST";
+    public static final String TRACE_CONTEXT = "TRACE_CONTEXT";
 
     /** Source: Apache RocketMQ's {@code MessageConst.STRING_HASH_SET}. */
     private static final Set<String> RESERVED = Set.of("""
@@ -22,12 +23,12 @@ final class ReservedProperties {
     private ReservedProperties() {}
 
     /** Whether clients cannot set it as a user property. */
-    static boolean isReserved(String name) {
+    public static boolean isReserved(String name) {
         return RESERVED.contains(name) || name.equals(LiteTopics.DISPATCH);
     }
 
     /** Whether clients do not receive it as a user property. */
-    static boolean isHidden(String name) {
+    public static boolean isHidden(String name) {
         return isReserved(name) || name.equals(MESSAGE_GROUP) || name.equals(TRACE_CONTEXT);
     }
 }

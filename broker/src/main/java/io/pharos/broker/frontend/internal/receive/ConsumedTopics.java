@@ -1,4 +1,4 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.PopMessage;
@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** The topics of one consumer, from its settings and its receives. The SDKs report a new one only after minutes. Thread-safe. */
-final class ConsumedTopics {
+public final class ConsumedTopics {
     private static final int MAX_TOPICS = 64;
     private static final int MAX_EXPRESSION_CHARS = 256;
 
@@ -22,7 +22,8 @@ final class ConsumedTopics {
     private final Map<String, Long> subscribedNanos = new HashMap<>();
     private final Clock clock;
 
-    ConsumedTopics(Clock clock) {
+    /** Knows no topic yet. */
+    public ConsumedTopics(Clock clock) {
         this.clock = clock;
     }
 
@@ -32,9 +33,10 @@ final class ConsumedTopics {
      * @param expression empty if it is too long to keep
      * @param receivedNanos when this broker last had a receive for it
      */
-    record Topic(String name, String expressionType, String expression, OptionalLong receivedNanos) {}
+    public record Topic(String name, String expressionType, String expression, OptionalLong receivedNanos) {}
 
-    synchronized void subscribed(Collection<Subscription> subscriptions) {
+    /** Replaces the subscriptions. */
+    public synchronized void subscribed(Collection<Subscription> subscriptions) {
         topics.clear();
         subscriptions.forEach(subscription -> add(
                 subscription.topic(),
@@ -44,7 +46,7 @@ final class ConsumedTopics {
     }
 
     /** Notes since when the client has each of its topics. Returns those that are new. */
-    synchronized List<String> trackAges(Set<String> names) {
+    public synchronized List<String> trackAges(Set<String> names) {
         subscribedNanos.keySet().retainAll(names);
         List<String> added = names.stream()
                 .filter(name -> !subscribedNanos.containsKey(name))
@@ -54,7 +56,7 @@ final class ConsumedTopics {
     }
 
     /** For how long the client has had a topic, as far as this broker knows. */
-    synchronized long ageMillis(String name) {
+    public synchronized long ageMillis(String name) {
         long now = clock.monotonicNanos();
         if (subscribedNanos.size() < MAX_TOPICS) {
             subscribedNanos.putIfAbsent(name, now);
@@ -63,11 +65,13 @@ final class ConsumedTopics {
                 NamedPop.JUST_SUBSCRIBED, TimeUnit.NANOSECONDS.toMillis(now - subscribedNanos.getOrDefault(name, now)));
     }
 
-    synchronized List<String> namesWithAge() {
+    /** The topics whose age is tracked. */
+    public synchronized List<String> namesWithAge() {
         return List.copyOf(subscribedNanos.keySet());
     }
 
-    synchronized void received(PopMessage pop, long nowNanos) {
+    /** The client has begun a receive. */
+    public synchronized void received(PopMessage pop, long nowNanos) {
         add(
                 pop.topic(),
                 String.valueOf(pop.expressionType()),
@@ -82,7 +86,8 @@ final class ConsumedTopics {
         }
     }
 
-    synchronized List<Topic> otherThan(String name) {
+    /** All subscriptions but one. */
+    public synchronized List<Topic> otherThan(String name) {
         return topics.values().stream()
                 .filter(topic -> !topic.name.equals(name))
                 .toList();

@@ -1,14 +1,16 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.call;
 
 import com.github.benmanes.caffeine.cache.AsyncCache;
 import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.message.TopicTraits;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out which masters gRPC clients can use, for routes and sends alike. Thread-safe. */
-final class BrokerEndpoints {
+/** Finds out which masters the clients of a front end can use, for routes and sends alike. Thread-safe. */
+public final class BrokerEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerEndpoints.class);
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
     private static final Duration LIFETIME = Duration.ofSeconds(2);
@@ -33,21 +35,24 @@ final class BrokerEndpoints {
     private static final GetGrpcEndpoint.Answer NO_ENDPOINT = new GetGrpcEndpoint.Answer("", 0, "");
 
     private final BrokerCore core;
-    private final boolean proxy;
+    private final Brokers brokers;
     private final LogLimiter noise;
 
     /** Empty if the broker did not respond. */
-    private final AsyncCache<Key, Optional<GetGrpcEndpoint.Answer>> endpoints;
+    private final AsyncCache<Key, Optional<Peer>> endpoints;
 
     /** Refreshed in the background, so that an unresponsive broker delays no send to another. */
     private final AsyncLoadingCache<Key, Boolean> excluded;
 
     private record Key(String address, String topic) {}
 
-    BrokerEndpoints(BrokerCore core, Brokers brokers) {
+    private record Peer(GetGrpcEndpoint.Answer endpoint, TopicTraits topic) {}
+
+    /** Knows no broker yet. */
+    public BrokerEndpoints(BrokerCore core, Brokers brokers) {
         this.core = core;
-        proxy = brokers.isProxy();
-        noise = new LogLimiter(core.clock(), "brokers without gRPC", Duration.ofMinutes(5), 5);
+        this.brokers = brokers;
+        noise = new LogLimiter(core.clock(), "brokers without " + brokers.protocol(), Duration.ofMinutes(5), 5);
         endpoints = cache().expireAfterWrite(LIFETIME).buildAsync();
         excluded = cache().refreshAfterWrite(LIFETIME)
                 .expireAfterAccess(MAX_IDLE_TIME)
@@ -63,12 +68,12 @@ final class BrokerEndpoints {
     }
 
     /** Where a master serves gRPC; empty if clients cannot use it now. */
-    CompletableFuture<Optional<GetGrpcEndpoint.Answer>> of(String address, String topic) {
+    public CompletableFuture<Optional<GetGrpcEndpoint.Answer>> of(String address, String topic) {
         return lookUp(new Key(address, topic)).thenApply(answer -> answer.filter(this::isUsable));
     }
 
-    /** The names of a route's brokers from which gRPC consumers would never receive a message. */
-    CompletableFuture<Set<String>> excludedFrom(TopicRoute route, String topic) {
+    /** The names of a route's brokers from which the front end's consumers would never receive a message. */
+    public CompletableFuture<Set<String>> excludedFrom(TopicRoute route, String topic) {
         List<CompletableFuture<Stream<String>>> names = route.queues().stream()
                 .map(QueueData::brokerName)
                 .flatMap(name -> Brokers.masterOf(route, name).filter(address -> !isOwn(address)).stream()
@@ -80,19 +85,43 @@ final class BrokerEndpoints {
                         all -> names.stream().flatMap(CompletableFuture::join).collect(Collectors.toSet()));
     }
 
-    boolean isOwn(String address) {
+    /** The traits of a topic, by this broker or else by a master of its route. Empty if none of them says. */
+    public CompletableFuture<Optional<TopicTraits>> traitsOf(String topic) {
+        TopicConfig own = core.topic(topic);
+        if (own != null) {
+            return CompletableFuture.completedFuture(Optional.of(TopicTraits.of(own)));
+        }
+        return brokers.recentRoute(topic).thenCompose(route -> {
+            CompletableFuture<Optional<TopicTraits>> traits = CompletableFuture.completedFuture(Optional.empty());
+            for (QueueData queues : route.map(TopicRoute::queues).orElse(List.of())) {
+                Optional<String> master = Brokers.masterOf(route.orElseThrow(), queues.brokerName());
+                traits = traits.thenCompose(known -> known.isPresent() || master.isEmpty()
+                        ? CompletableFuture.completedFuture(known)
+                        : query(new Key(master.get(), topic))
+                                .thenApply(peer -> peer.filter(usable -> isUsable(usable.endpoint)).map(Peer::topic)));
+            }
+            return traits;
+        });
+    }
+
+    /** Whether an address is this broker's. */
+    public boolean isOwn(String address) {
         return address.equals(core.config().address());
     }
 
     /** A proxy forwards calls to any Pharos broker, also to one without a gRPC port. */
     private boolean isUsable(GetGrpcEndpoint.Answer endpoint) {
-        return proxy ? !endpoint.equals(NO_ENDPOINT) : endpoint.port() > 0;
+        return brokers.isProxy() ? !endpoint.equals(NO_ENDPOINT) : endpoint.port() > 0;
     }
 
     private CompletableFuture<Optional<GetGrpcEndpoint.Answer>> lookUp(Key wanted) {
         if (isOwn(wanted.address)) {
             return CompletableFuture.completedFuture(Optional.of(core.grpcEndpoint(wanted.topic)));
         }
+        return query(wanted).thenApply(peer -> peer.map(Peer::endpoint));
+    }
+
+    private CompletableFuture<Optional<Peer>> query(Key wanted) {
         return endpoints.get(
                 wanted,
                 (key, executor) -> core.cluster()
@@ -100,14 +129,15 @@ final class BrokerEndpoints {
                         .handle((response, failure) -> decode(key, response, failure)));
     }
 
-    private Optional<GetGrpcEndpoint.Answer> decode(Key key, @Nullable Command response, @Nullable Throwable failure) {
+    private Optional<Peer> decode(Key key, @Nullable Command response, @Nullable Throwable failure) {
         Optional<GetGrpcEndpoint.Answer> answer = Optional.ofNullable(response)
                 .map(received -> received.code() == ResponseCode.SUCCESS
                         ? GetGrpcEndpoint.Answer.from(received.ext())
                         : NO_ENDPOINT);
         if (answer.filter(this::isUsable).isEmpty() && noise.allows()) {
             LOG.warn(
-                    "gRPC clients cannot use a broker of this topic broker=[{}] topic=[{}] reason=[{}]",
+                    "{} clients cannot use a broker of this topic broker=[{}] topic=[{}] reason=[{}]",
+ brokers.protocol(),
                     Quoted.bounded(key.address),
                     key.topic,
                     response == null
@@ -115,6 +145,9 @@ final class BrokerEndpoints {
                             : Quoted.bounded(
                                     Objects.requireNonNullElse(response.remark(), "its grpcServerPort is not set")));
         }
-        return answer;
+        return Optional.ofNullable(response).map(received -> {
+            GetGrpcEndpoint.Answer endpoint = answer.orElseThrow();
+            return new Peer(endpoint, TopicTraits.from(key.topic, endpoint.messageType(), received.ext()));
+        });
     }
 }

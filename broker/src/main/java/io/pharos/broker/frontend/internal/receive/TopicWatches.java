@@ -1,4 +1,4 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;

@@ -1,8 +1,9 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.broker.frontend.internal.message.InvalidInput;
 import io.pharos.protocol.broker.PopReceipt;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -43,8 +44,8 @@ class HandlesTest {
             String changed = text.substring(0, i) + (text.charAt(i) == '1' ? '2' : '1') + text.substring(i + 1);
             String shortened = text.substring(0, i);
 
-            assertThatThrownBy(() -> Handles.Receipt.parse("g", "T", changed)).isInstanceOf(ApiException.class);
-            assertThatThrownBy(() -> Handles.Receipt.parse("g", "T", shortened)).isInstanceOf(ApiException.class);
+            assertThatThrownBy(() -> Handles.Receipt.parse("g", "T", changed)).isInstanceOf(InvalidInput.class);
+            assertThatThrownBy(() -> Handles.Receipt.parse("g", "T", shortened)).isInstanceOf(InvalidInput.class);
         }
     }
 

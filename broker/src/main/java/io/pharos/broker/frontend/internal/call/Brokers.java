@@ -1,8 +1,9 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.call;
 
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.extension.GrpcCall;
 import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Quoted;
@@ -12,6 +13,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.refusal.RefusalCause;
+import io.pharos.protocol.message.RecallHandle;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicRoute;
@@ -23,18 +25,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /** Sends a client's request to this broker in process, or forwards it to the master of another broker group. Thread-safe. */
-final class Brokers {
+public final class Brokers {
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(3);
 
     private static final int MAX_LARGE_POPS = 16;
 
     private final Semaphore largePops = new Semaphore(MAX_LARGE_POPS);
     private final BrokerCore core;
+    private final String protocol;
+    private final boolean proxy;
     private final String ownName;
     private final RecentRoutes recentRoutes;
 
-    Brokers(BrokerCore core) {
+    /**
+     * Creates the brokers of one front end.
+     *
+     * @param protocol names the front end in errors and log lines
+     * @param proxy whether clients use one address for all brokers
+     */
+    public Brokers(BrokerCore core, String protocol, boolean proxy) {
         this.core = core;
+        this.protocol = protocol;
+        this.proxy = proxy;
         recentRoutes = new RecentRoutes(core);
         ownName = core.config().get(BrokerKeys.BROKER_NAME);
     }
@@ -46,30 +58,35 @@ final class Brokers {
     }
 
     /** Whether clients use one address for all brokers, so that any call may arrive here. */
-    boolean isProxy() {
-        return core.config().get(BrokerKeys.GRPC_ROUTE_MODE).equals("PROXY");
+    public boolean isProxy() {
+        return proxy;
+    }
+
+    public String protocol() {
+        return protocol;
     }
 
     /** Whether this broker is read-only, as in a drain, and no other one could take over its clients' calls. */
-    boolean mayLeave() {
+    public boolean mayLeave() {
         return !isProxy() && (core.config().get(BrokerKeys.BROKER_PERMISSION) & Permission.WRITE) == 0;
     }
 
-    /** A pop above the ordinary limit holds a permit until {@link CallMemory} counts its messages. */
-    Semaphore largePops() {
+    /** A pop above the ordinary limit holds a permit until the {@link CallBudget} counts its messages. */
+    public Semaphore largePops() {
         return largePops;
     }
 
-    String ownName() {
+    public String ownName() {
         return ownName;
     }
 
-    boolean ordersQueues(String group) {
+    /** See {@link PopMode#ordersQueues}. */
+    public boolean ordersQueues(String group) {
         return PopMode.ordersQueues(core.group(group));
     }
 
-    /** As {@link #call(Caller, String, String, Request, Duration)} for a request that does not wait. */
-    CompletableFuture<Reply> call(Caller caller, String brokerName, String topic, Request request) {
+    /** As {@link #call(FrontEndCaller, String, String, Request, Duration)} for a request that does not wait. */
+    public CompletableFuture<Reply> call(FrontEndCaller caller, String brokerName, String topic, Request request) {
         return call(caller, brokerName, topic, request, Duration.ZERO);
     }
 
@@ -79,7 +96,7 @@ final class Brokers {
      * @param topic whose route names the broker
      * @param wait how long the broker may hold the request
      */
-    CompletableFuture<Reply> call(Caller caller, String brokerName, String topic, Request request, Duration wait) {
+    public CompletableFuture<Reply> call(FrontEndCaller caller, String brokerName, String topic, Request request, Duration wait) {
 
         if (brokerName.equals(ownName) && !isFixedSlave()) {
             return local(caller, request, Language.OTHER);
@@ -89,7 +106,7 @@ final class Brokers {
                 .thenCompose(route ->
                         core.forward(caller, masterOf(route, brokerName, topic), request, wait.plus(FORWARD_TIMEOUT)))
                 .whenComplete((response, failure) -> {
-                    if (failure != null && Statuses.causeOf(failure) instanceof IOException) {
+                    if (failure != null && Failures.causeOf(failure) instanceof IOException) {
                         // The client's next attempt then finds a new master.
                         CompletableFuture<?> unused = core.cluster().route(topic);
                     }
@@ -99,7 +116,7 @@ final class Brokers {
     }
 
     /** A route that is about a second old, and that waits only briefly for a name server. */
-    CompletableFuture<Optional<TopicRoute>> recentRoute(String topic) {
+    public CompletableFuture<Optional<TopicRoute>> recentRoute(String topic) {
         return recentRoutes
                 .of(topic)
                 .thenCompose(route -> route.isEmpty() && core.topic(topic) == null
@@ -108,13 +125,25 @@ final class Brokers {
     }
 
     /** Serves a request in this broker. */
-    CompletableFuture<Reply> local(VerifiedConnection client, Request request, Language language) {
+    public CompletableFuture<Reply> local(VerifiedConnection client, Request request, Language language) {
         return core.dispatch(client, request, language).toCompletableFuture().thenApply(Brokers::checked);
     }
 
     /** Passes a call that the front end answers itself through the broker's pipeline. */
-    CompletableFuture<Reply> admit(Caller caller, GrpcCall call) {
+    public CompletableFuture<Reply> admit(FrontEndCaller caller, GrpcCall call) {
         return local(caller, call, Language.OTHER);
+    }
+
+    /** Recalls a timed message at the broker group that has it. Completes with the message's id. */
+    public CompletableFuture<String> recall(FrontEndCaller caller, String topic, String handleText) {
+        RecallHandle handle;
+        try {
+            handle = RecallHandle.parse(handleText);
+        } catch (IllegalArgumentException malformed) {
+            throw new RequestFailed(ResponseCode.INVALID_PARAMETER, String.valueOf(malformed.getMessage()));
+        }
+        return call(caller, handle.brokerName(), topic, new RecallMessage(topic, topic, handleText))
+                .thenApply(reply -> handle.uniqueKey());
     }
 
     private static Reply checked(Reply reply) {
@@ -134,7 +163,8 @@ final class Brokers {
                                         + "]; try again when that broker is back, or run 'pharos broker remove' if it is gone for good"));
     }
 
-    static Optional<String> masterOf(TopicRoute route, String brokerName) {
+    /** The address of a broker group's master. */
+    public static Optional<String> masterOf(TopicRoute route, String brokerName) {
         for (BrokerData broker : route.brokers()) {
             String master =
                     broker.brokerName().equals(brokerName) ? broker.addresses().get(0L) : null;

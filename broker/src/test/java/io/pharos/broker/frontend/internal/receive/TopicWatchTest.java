@@ -1,4 +1,4 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

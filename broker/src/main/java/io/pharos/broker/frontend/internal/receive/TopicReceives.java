@@ -1,4 +1,4 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The open receives of a broker. Each serves its whole topic, whichever broker group its client has named. Thread-safe. */
-final class TopicReceives {
+/** The open receives of a front end. Each serves its whole topic, whichever broker group its client has named. Thread-safe. */
+public final class TopicReceives {
     private static final int HEAP_PER_WATCH = 16_384;
 
     /** A client that has not asked for a topic for so long may have dropped it, and must not be sent round in circles. */
@@ -32,20 +32,26 @@ final class TopicReceives {
      * @param otherTopics those that the client cannot ask for while this receive waits
      * @param giveBack makes messages visible again that the receive will not deliver
      */
-    record Options(
+    public record Options(
             String preferred,
             @Nullable String repeated,
             long waitMillis,
             List<ConsumedTopics.Topic> otherTopics,
             Consumer<TopicPops.Found> giveBack) {}
 
-    TopicReceives(BrokerCore core, ReadableBrokers readable, long heapBytes) {
+    /** Runs until it is closed. */
+    public TopicReceives(BrokerCore core, ReadableBrokers readable, long heapBytes) {
         this.core = core;
         watches = new TopicWatches(core.clock(), core.timer(), readable::mastersFor, heapBytes / HEAP_PER_WATCH);
-        core.metrics().gauge("pharos_grpc_open_receives", "gRPC receives without a response yet.", open::size);
     }
 
-    CompletableFuture<TopicPops.Found> receive(TopicPops pops, Options options) {
+    /** The receives without a response yet. */
+    public int openCount() {
+        return open.size();
+    }
+
+    /** Completes with the messages of one broker group, or fails. See {@link TopicPops#isEmpty}. */
+    public CompletableFuture<TopicPops.Found> receive(TopicPops pops, Options options) {
         TopicWatches.Key key = pops.key();
         return watches.acquire(key)
                 .thenCompose(watch -> receive(pops, options, watch))
@@ -105,7 +111,7 @@ final class TopicReceives {
     }
 
     /** Ends all waits, and lets none begin. */
-    void close() {
+    public void close() {
         closed = true;
         watches.close();
         open.forEach(TopicReceive::expire);

@@ -1,13 +1,17 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.send;
 
-import apache.rocketmq.v2.Code;
-import apache.rocketmq.v2.MessageType;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
-import com.google.common.hash.Hashing;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.BrokerEndpoints;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.message.MessageKind;
+import io.pharos.broker.frontend.internal.message.PreparedMessage;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.route.Permission;
@@ -26,7 +30,7 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the broker and queue of each message that a producer sends. Thread-safe. */
-final class SendTargets {
+public final class SendTargets {
     private static final Duration LAYOUT_LIFETIME = Duration.ofMinutes(10);
     private static final int MAX_LAYOUTS = 10_000;
 
@@ -37,6 +41,7 @@ final class SendTargets {
     private final String ownName;
     private final BrokerEndpoints endpoints;
     private final Brokers brokers;
+    private final Placement placement;
     private final LoadingCache<String, KeyLayout> layouts;
 
     /** The broker groups that could not be reached lately. */
@@ -46,11 +51,13 @@ final class SendTargets {
      * Where the messages of one call can go.
      *
      * @param own null if this broker does not have the topic
-     * @param excluded brokers that gRPC consumers cannot use; empty if all messages stay on this broker
+     * @param excluded brokers that the front end's consumers cannot use; empty if all messages stay on this broker
      */
     record Candidates(String topic, @Nullable TopicConfig own, Optional<TopicRoute> route, Set<String> excluded) {}
 
-    SendTargets(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints) {
+    /** Knows no topic yet. */
+    public SendTargets(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints, Placement placement) {
+        this.placement = placement;
         this.core = core;
         this.endpoints = endpoints;
         ownName = brokers.ownName();
@@ -69,7 +76,7 @@ final class SendTargets {
                 .build(topic -> new KeyLayout());
     }
 
-    /** {@code hasKeys} is whether a message of the call has a message group or a lite topic. */
+    /** {@code hasKeys} is whether a message of the call has an ordering key, or {@link #isPinned is pinned}. */
     CompletableFuture<Candidates> candidates(String topic, @Nullable TopicConfig own, boolean hasKeys) {
         boolean needsRoute = hasKeys || own == null;
         // After a pause, a key must not follow an old route once more, and then overtake that message.
@@ -103,15 +110,31 @@ final class SendTargets {
     }
 
     /** Remembers the brokers of a route that a client has asked for, in case one is gone by its first send. */
-    void routeQueried(String topic, TopicRoute route, Set<String> excluded) {
+    public void routeQueried(String topic, TopicRoute route, Set<String> excluded) {
         layouts.get(topic).update(route, excluded, false, core.clock().monotonicNanos());
     }
 
     /** The queue of a key, by these slots. */
-    record Keyed(MessageQueue queue, Slots slots) {}
+    record Keyed(MessageQueue queue, Slots slots, boolean byJumpHash) {}
+
+    /** Whether a message's idempotency key ties it to one broker group, also while that is down. */
+    boolean isPinned(PreparedMessage message) {
+        return placement.followsJavaClient() && message.idempotencyKey() != null;
+    }
 
     /** Where a message without a key goes. A repeat goes where the first message went, so that deduplication finds it. */
-    MessageQueue of(IncomingMessage message, Candidates candidates) {
+    MessageQueue of(PreparedMessage message, Candidates candidates) {
+        if (isPinned(message)) {
+            List<String> groups = layout(message, candidates).stream()
+                    .filter(queues -> queues.writeQueues() > 0)
+                    .map(QueueData::brokerName)
+                    .toList();
+            String group = KeyLayout.groupOfIdempotencyKey(message.identity().hashCode(), groups);
+            if (group == null) {
+                throw noQueue(candidates);
+            }
+            return new MessageQueue(candidates.topic, group, -1);
+        }
         if (candidates.own != null
                 && (!isSpread(candidates) || writable(candidates).isEmpty())) {
             return new MessageQueue(candidates.topic, ownName, -1);
@@ -119,7 +142,7 @@ final class SendTargets {
         MessageQueue queue = choose(
                 reachable(writable(candidates)),
                 candidates,
-                count -> Hashing.consistentHash(Hashing.murmur3_128().hashUnencodedChars(message.identity()), count));
+                count -> placement.indexOf(message.identity(), count));
         return new MessageQueue(candidates.topic, queue.brokerName(), -1);
     }
 
@@ -127,25 +150,37 @@ final class SendTargets {
      * The queue id of the request is ignored, because clients hash message groups differently. The jump hash is the formula of
      * Apache RocketMQ's proxy, so order holds across a migration. The remainder is that of all other producers.
      */
-    Keyed ofKey(String key, IncomingMessage message, Candidates candidates) {
+    Keyed ofKey(String key, PreparedMessage message, Candidates candidates) {
         List<QueueData> routed = layout(message, candidates);
         Slots slots = layouts.get(candidates.topic).slots();
-        List<QueueData> queues = slots.isFixed() && !(routed.isEmpty() && isReadOnly(candidates))
-                ? slots.runs().stream()
+        Slots listed = slots.isFixed() || !placement.followsJavaClient() ? slots : listedIn(candidates.route);
+        List<QueueData> queues = listed.isFixed() && !(routed.isEmpty() && isReadOnly(candidates))
+                ? listed.runs().stream()
                         .map(run -> new QueueData(run.broker(), 0, run.count(), Permission.WRITE, 0))
                         .toList()
                 : routed;
+        boolean byJumpHash = !slots.unified() && !placement.followsJavaClient();
         // A group with slots serves gRPC, although this broker may not have noticed that since its restart.
         return new Keyed(
                 choose(
                         queues,
-                        slots.isFixed()
+                        slots.isFixed() || placement.followsJavaClient()
                                 ? new Candidates(candidates.topic, candidates.own, candidates.route, Set.of())
                                 : candidates,
-                        count -> slots.unified() && message.type() != MessageType.LITE
-                                ? Math.abs(key.hashCode() % count)
-                                : Hashing.consistentHash(key.hashCode(), count)),
-                slots);
+                        count -> byJumpHash || message.kind() == MessageKind.LITE
+                                ? LiteTopics.queueIndex(key.hashCode(), count)
+                                : Math.abs(key.hashCode() % count)),
+                slots,
+                byJumpHash);
+    }
+
+    /** The queues that an operator has listed in {@code ORDER_TOPIC_CONFIG}. */
+    private static Slots listedIn(Optional<TopicRoute> route) {
+        try {
+            return route.map(TopicRoute::orderTopicConf).map(list -> Slots.parse("0 true " + list)).orElse(Slots.NONE);
+        } catch (IllegalArgumentException | RequestFailed malformed) {
+            return Slots.NONE;
+        }
     }
 
     /** Whether the route stops the writes to the whole topic, as after its fence. */
@@ -161,14 +196,11 @@ final class SendTargets {
         layouts.get(topic).follow(remark);
     }
 
-    private static MessageQueue choose(List<QueueData> queues, Candidates candidates, IntUnaryOperator indexAmong) {
+    private MessageQueue choose(List<QueueData> queues, Candidates candidates, IntUnaryOperator indexAmong) {
         String topic = candidates.topic;
         int count = queues.stream().mapToInt(QueueData::writeQueues).sum();
         if (count == 0) {
-            throw candidates.route.isEmpty()
-                    ? new ApiException(Code.TOPIC_NOT_FOUND, "topic[" + topic + "] has no route; create it first")
-                    : new ApiException(
-                            Code.FORBIDDEN, "topic[" + topic + "] has no writable queue on a broker that serves gRPC");
+            throw noQueue(candidates);
         }
         int index = indexAmong.applyAsInt(count);
         int broker = 0;
@@ -177,11 +209,19 @@ final class SendTargets {
         }
         String name = queues.get(broker).brokerName();
         if (candidates.excluded.contains(name)) {
-            throw new ApiException(
-                    Code.INTERNAL_SERVER_ERROR,
-                    "broker[" + name + "] keeps this message's order, and does not serve gRPC now; try again");
+            throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "broker[" + name + "] keeps this message's order, and does not serve " + brokers.protocol() + " now; try again");
         }
         return new MessageQueue(topic, name, index);
+    }
+
+    private RequestFailed noQueue(Candidates candidates) {
+        String topic = "topic[" + candidates.topic + "]";
+        return candidates.route.isEmpty()
+                ? new RequestFailed(ResponseCode.TOPIC_NOT_EXIST, topic + " has no route; create it first")
+                : new RequestFailed(
+                        ResponseCode.NO_PERMISSION,
+                        topic + " has no writable queue on a broker that serves " + brokers.protocol());
     }
 
     /** Messages without a key avoid a broker group for some seconds. */
@@ -214,7 +254,7 @@ final class SendTargets {
         });
     }
 
-    private List<QueueData> layout(IncomingMessage message, Candidates candidates) {
+    private List<QueueData> layout(PreparedMessage message, Candidates candidates) {
         TopicConfig own = candidates.own;
         QueueData ownQueues = own == null ? null : new QueueData(ownName, 0, own.writeQueues(), own.permission(), 0);
         if (ownQueues != null && !core.cluster().hasNameServers()) {
@@ -227,8 +267,8 @@ final class SendTargets {
         SortedMap<String, Integer> layout = layouts.get(candidates.topic)
                 .update(
                         route,
-                        candidates.excluded,
-                        message.type() == MessageType.LITE,
+                        placement.followsJavaClient() ? Set.of() : candidates.excluded,
+                        message.kind() == MessageKind.LITE,
                         core.clock().monotonicNanos());
         // After a restart, this broker serves before the name servers list it.
         boolean isUnlisted =
@@ -261,7 +301,7 @@ final class SendTargets {
     /** Whether this broker chooses the broker group. Otherwise the client has, by the endpoint that it called. */
     private boolean isSpread(Candidates candidates) {
         return isBypassed(candidates)
-                || (brokers.isProxy()
+                || (placement.spreads()
                         && candidates
                                 .route
                                 .filter(route -> route.queues().size() > 1)

@@ -1,7 +1,8 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.frontend.internal.call.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -331,7 +332,7 @@ final class TopicWatch {
             source.watched = false;
             source.notification = null;
             setFailure(source, failure);
-            source.mayHaveMessages = failure == null || !Statuses.isOutage(failure);
+            source.mayHaveMessages = failure == null || !Failures.isOutage(failure);
             if (hasMessages && receives.isEmpty()) {
                 actions.addAll(listeners);
                 listeners.clear();

@@ -1,8 +1,10 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
-import apache.rocketmq.v2.Code;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.frontend.internal.call.Failures;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.frame.RequestFailed;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -113,7 +115,7 @@ final class TopicReceive {
 
     private void wake() {
         try {
-            pops.caller().connection().eventLoop().execute(() -> pop(null));
+            pops.caller().eventLoop().execute(() -> pop(null));
         } catch (RejectedExecutionException stopped) {
             endEmpty();
         }
@@ -201,12 +203,12 @@ final class TopicReceive {
             lastEmpty = failure;
             watch.popped(source, false, 0);
             pop(null);
-        } else if (Statuses.isDenial(failure)) {
+        } else if (Failures.isDenial(failure)) {
             watch.failed(source, null);
             result.completeExceptionally(failure);
         } else {
             watch.failed(source, failure);
-            boolean isRefusal = !Statuses.isOutage(failure) && watch.hasBroker(source.brokerName);
+            boolean isRefusal = !Failures.isOutage(failure) && watch.hasBroker(source.brokerName);
             refusal = isRefusal ? failure : refusal;
             if (isRefusal && watch.commonFailure() != null) {
                 result.completeExceptionally(failure);
@@ -221,6 +223,6 @@ final class TopicReceive {
         Throwable failure = refusal != null ? refusal : watch.commonFailure();
         Throwable outcome = failure != null ? failure : lastEmpty;
         result.completeExceptionally(
-                outcome != null ? outcome : new ApiException(Code.MESSAGE_NOT_FOUND, "NO_MESSAGE_IN_QUEUE"));
+                outcome != null ? outcome : new RequestFailed(PopCodes.POLLING_TIMEOUT, "NO_MESSAGE_IN_QUEUE"));
     }
 }

@@ -1,6 +1,8 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.BrokerEndpoints;
+import io.pharos.broker.frontend.internal.call.Brokers;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
@@ -9,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the broker groups from which gRPC consumers receive a topic. Thread-safe. */
-record ReadableBrokers(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints) {
+/** Finds the broker groups from which a front end's consumers receive a topic. Thread-safe. */
+public record ReadableBrokers(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints) {
     /** Those that serve a receive. */
     CompletableFuture<Map<String, String>> mastersFor(TopicWatches.Key key) {
         return mastersOf(key.topic()).thenApply(masters -> {
@@ -20,7 +22,7 @@ record ReadableBrokers(BrokerCore core, Brokers brokers, BrokerEndpoints endpoin
     }
 
     /** The address of each group's master, by name. This broker alone if no other is known. */
-    CompletableFuture<Map<String, String>> mastersOf(String topic) {
+    public CompletableFuture<Map<String, String>> mastersOf(String topic) {
         return brokers.recentRoute(topic)
                 .thenCompose(route -> route.isEmpty()
                         ? CompletableFuture.completedFuture(Map.<String, String>of())

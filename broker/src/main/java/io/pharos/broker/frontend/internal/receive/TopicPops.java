@@ -1,7 +1,11 @@
-package io.pharos.grpc.internal;
+package io.pharos.broker.frontend.internal.receive;
 
-import apache.rocketmq.v2.Code;
-import com.google.common.hash.Hashing;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.call.Failures;
+import io.pharos.broker.frontend.internal.call.FrontEndCaller;
+import io.pharos.broker.frontend.internal.call.Handles;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.PopCodes;
@@ -11,12 +15,14 @@ import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pop.PushPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.message.MessageRecord;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * @param lite replaces {@code terms} for a lite group; null for another
  * @param broadcast the client's topics if its group broadcasts; null for another
  */
-record TopicPops(
+public record TopicPops(
         Brokers brokers,
-        Caller caller,
+        FrontEndCaller caller,
         boolean isPush,
         PopMessage terms,
         int batchSize,
@@ -44,13 +50,13 @@ record TopicPops(
     private static final long LATE_RESPONSE_MILLIS = 30_000;
 
     /** The response of the broker group that had messages. {@code release} must run once they are converted or given back. */
-    record Found(Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining, Runnable release) {}
+    public record Found(Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining, Runnable release) {}
 
-    static TopicPops ofLiteGroup(Brokers brokers, Caller caller, boolean isPush, PopMessage terms, int maxPerName) {
+    /** {@code maxPerName} limits the messages of one lite topic in a response. */
+    public static TopicPops ofLiteGroup(Brokers brokers, FrontEndCaller caller, boolean isPush, PopMessage terms, int maxPerName) {
         String filter = Objects.requireNonNullElse(terms.expression(), "").strip();
         if (!filter.isEmpty() && !filter.equals("*")) {
-            throw new ApiException(
-                    Code.ILLEGAL_FILTER_EXPRESSION,
+            throw new RequestFailed(ResponseCode.SUBSCRIPTION_PARSE_FAILED,
                     "a lite consumer receives all messages of its lite topics; use the filter *");
         }
         PopLiteMessage lite = new PopLiteMessage(
@@ -80,7 +86,7 @@ record TopicPops(
     }
 
     /** The same requests with a lower limit. Not for a lite group. */
-    TopicPops withBatchSize(int size) {
+    public TopicPops withBatchSize(int size) {
         PopMessage fewer = new PopMessage(
                 terms.group(),
                 terms.topic(),
@@ -110,7 +116,7 @@ record TopicPops(
                 isPush && brokers.mayLeave(),
                 lite != null || broadcast != null
                         ? caller.clientId()
-                        : Hashing.murmur3_128().hashUnencodedChars(filter).toString());
+                        : UUID.nameUUIDFromBytes(filter.getBytes(UTF_8)).toString());
     }
 
     /** Fails with {@link PopCodes#POLLING_TIMEOUT} if the broker group has no message. */
@@ -155,7 +161,8 @@ record TopicPops(
                 request,
                 caller.clientId(),
                 broadcast == null ? NamedPop.JUST_SUBSCRIBED : broadcast.ageMillis(terms.topic()),
-                size);
+                size,
+                caller.isStateless());
     }
 
     private Handles.Receipt liteReceipt(Reply reply, MessageRecord record, String brokerName) {
@@ -166,7 +173,7 @@ record TopicPops(
     @Override
     public CompletableFuture<Boolean> await(String brokerName, long waitMillis) {
         // It serves other receives too, so it outlives this one.
-        Caller waiting = caller.detached();
+        FrontEndCaller waiting = caller.detached();
         Request request = lite != null
                 ? lite.waiting(waitMillis, true)
                 : named(new PopNotification(terms.group(), terms.topic(), -1, waitMillis, 0, terms.ordered(), null));
@@ -175,7 +182,7 @@ record TopicPops(
                 .exceptionallyCompose(failure -> isEmpty(failure)
                         ? CompletableFuture.completedFuture(false)
                         : CompletableFuture.failedFuture(failure));
-        CompletableFuture<?> unused = hasMessages.whenComplete((result, failure) -> waiting.cancel());
+        CompletableFuture<?> unused = hasMessages.whenComplete((result, failure) -> waiting.close());
         return hasMessages;
     }
 
@@ -187,7 +194,7 @@ record TopicPops(
         return Boolean.parseBoolean(notification.ext().get("hasMsg"));
     }
 
-    private CompletableFuture<Reply> call(Caller client, String brokerName, Request request, long waitMillis) {
+    private CompletableFuture<Reply> call(FrontEndCaller client, String brokerName, Request request, long waitMillis) {
         try {
             return brokers.call(client, brokerName, terms.topic(), request, Duration.ofMillis(waitMillis));
         } catch (RuntimeException refusal) {
@@ -195,7 +202,8 @@ record TopicPops(
         }
     }
 
-    static boolean isEmpty(@Nullable Throwable failure) {
-        return Statuses.isRefusal(failure, PopCodes.POLLING_TIMEOUT);
+    /** Whether a pop or a receive has found no message. */
+    public static boolean isEmpty(@Nullable Throwable failure) {
+        return Failures.isRefusal(failure, PopCodes.POLLING_TIMEOUT);
     }
 }

@@ -1,0 +1,12 @@
+/**
+ * Receives from a whole topic, at any broker.
+ *
+ * <p>A receive never waits in a pop. It pops without a wait from the broker groups that may have messages. The waiting
+ * receives of one subscription share a {@code TopicWatch}, which keeps one notification request at each master and
+ * wakes one receive for each response. So nothing is leased to a receive that another group has served, and the
+ * requests between brokers do not grow with the number of idle consumers.
+ */
+@NullMarked
+package io.pharos.broker.frontend.internal.receive;
+
+import org.jspecify.annotations.NullMarked;
