@@ -38,6 +38,7 @@
     <module>spring-boot-starter</module>
     <module>admin</module>
     <module>console</module>
+    <module>http</module>
     <module>app</module>
     <module>bom</module>
     <module>dist</module>
@@ -167,6 +168,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
+      <artifactId>pharos-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
       <artifactId>pharos-s3</artifactId>
       <scope>runtime</scope>
     </dependency>

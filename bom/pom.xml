@@ -62,6 +62,11 @@
       </dependency>
       <dependency>
         <groupId>io.pharos</groupId>
+        <artifactId>pharos-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
         <artifactId>pharos-junit</artifactId>
         <version>${project.version}</version>
       </dependency>

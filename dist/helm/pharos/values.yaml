@@ -89,6 +89,13 @@ grpc:
   annotations: {}
   loadBalancerSourceRanges: []
 
+http:
+  # Serves the HTTP API on port 8082 of each broker, behind one Service. With auth.secret, clients must use TLS.
+  enabled: false
+  serviceType: ClusterIP
+  annotations: {}
+  loadBalancerSourceRanges: []
+
 external:
   # Opens node ports for remoting clients and tools outside Kubernetes. They reach the nodes under this name or address.
   host: ""

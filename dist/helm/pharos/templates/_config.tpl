@@ -63,6 +63,9 @@ storePathRootDir=/var/lib/pharos/store
 namesrvAddr={{ include "pharos.nameServers" . }}
 grpcServerPort=8081
 grpcRouteMode=PROXY
+{{- if (.Values.http | default dict).enabled }}
+httpServerPort=8082
+{{- end }}
 {{- if .Values.auth.secret }}
 authorizationEnabled=true
 userKeyFile=/etc/pharos/auth/users-key

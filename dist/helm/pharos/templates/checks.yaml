@@ -8,6 +8,9 @@
 {{- fail (printf "the chart uses the name %s itself; give the group another one" .) }}
 {{- end }}
 {{- end }}
+{{- if and (.Values.http | default dict).enabled (has "http" .Values.groups) }}
+{{- fail "http.enabled needs the name http for its Service, and a group has that name; use broker.config.httpServerPort and a Service of your own" }}
+{{- end }}
 {{- if and (kindIs "float64" .Values.image.tag) (gt .Values.image.tag 9e15) }}
 {{- fail "image.tag is too long for a number, and has lost digits; give it with --set-string, or in quotes" }}
 {{- end }}

@@ -6,6 +6,7 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerConfigReader;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.grpc.internal.GrpcPort;
+import io.pharos.http.internal.HttpPort;
 import io.pharos.server.config.InvalidConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -139,17 +140,21 @@ final class BrokerCommand implements Callable<Integer> {
         return reader.flags(flags).remarks(warnings).build();
     }
 
-    /** Starts a broker, with gRPC if its configuration names a port for that. */
+    /** Starts a broker, with gRPC and HTTP if its configuration names ports for them. */
     static Broker start(BrokerConfig config) throws IOException {
         Broker broker = Broker.start(config, Clock.system());
         int grpcPort = config.whole(BrokerKeys.GRPC_SERVER_PORT);
-        if (grpcPort >= 0) {
-            try {
+        int httpPort = config.whole(BrokerKeys.HTTP_SERVER_PORT);
+        try {
+            if (grpcPort >= 0) {
                 GrpcPort.open(broker.core(), grpcPort);
-            } catch (IOException failure) {
-                broker.close();
-                throw failure;
             }
+            if (httpPort >= 0) {
+                HttpPort.open(broker.core(), httpPort);
+            }
+        } catch (IOException failure) {
+            broker.close();
+            throw failure;
         }
         return broker;
     }

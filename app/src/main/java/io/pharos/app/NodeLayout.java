@@ -50,6 +50,10 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         return port(StandaloneGrpc.DEFAULT_PORT, node);
     }
 
+    int defaultHttpPort(int node) {
+        return port(StandaloneHttp.DEFAULT_PORT, node);
+    }
+
     String nameServers() {
         return all(this::nameServer);
     }
@@ -61,11 +65,11 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         Map<String, String> flags = new HashMap<>(cluster.flags());
         flags.put("listenPort", Integer.toString(brokerPort(node)));
         flags.put("metricsPort", optionalPort(broker.whole(ServerKeys.METRICS_PORT), node));
-        if (broker.isSet(BrokerKeys.GRPC_SERVER_PORT)) {
-            flags.put("grpcServerPort", optionalPort(broker.whole(BrokerKeys.GRPC_SERVER_PORT), node));
-        }
-        if (broker.isSet(BrokerKeys.GRPC_ADVERTISED_PORT)) {
-            flags.put("grpcAdvertisedPort", optionalPort(broker.whole(BrokerKeys.GRPC_ADVERTISED_PORT), node));
+        for (ConfigKey<Long> key :
+                List.of(BrokerKeys.GRPC_SERVER_PORT, BrokerKeys.GRPC_ADVERTISED_PORT, BrokerKeys.HTTP_SERVER_PORT)) {
+            if (broker.isSet(key)) {
+                flags.put(key.name(), optionalPort(broker.whole(key), node));
+            }
         }
         for (ConfigKey<String> key : List.of(BrokerKeys.ADVERTISED_ADDRESSES, BrokerKeys.GRPC_ADVERTISED_ADDRESSES)) {
             flags.put(key.name(), withPorts(broker.get(key), node));

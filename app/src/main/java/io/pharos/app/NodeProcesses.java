@@ -32,6 +32,9 @@ final class NodeProcesses {
     /** The prefix of the line in which a node prints its gRPC endpoint. */
     static final String GRPC_LINE = "gRPC endpoint: ";
 
+    /** The same for the URL of its HTTP API. */
+    static final String HTTP_LINE = "HTTP API: ";
+
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_FAILED_QUERIES = 10;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
@@ -44,6 +47,7 @@ final class NodeProcesses {
     private final List<String> arguments;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private final Map<Integer, String> grpcEndpoints = new HashMap<>();
+    private final Map<Integer, String> httpUrls = new HashMap<>();
     private volatile boolean stopping;
 
     NodeProcesses(NodeLayout layout, CommandLine line) {
@@ -137,9 +141,12 @@ final class NodeProcesses {
                         .orElse("it has ended");
                 throw new IOException("node " + node + ": " + cause + "; its log is " + log(node));
             }
-            for (String text :
-                    output.lines().filter(text -> text.startsWith(GRPC_LINE)).toList()) {
-                grpcEndpoints.put(node, text.substring(GRPC_LINE.length()));
+            for (String text : output.lines().toList()) {
+                if (text.startsWith(GRPC_LINE)) {
+                    grpcEndpoints.put(node, text.substring(GRPC_LINE.length()));
+                } else if (text.startsWith(HTTP_LINE)) {
+                    httpUrls.put(node, text.substring(HTTP_LINE.length()));
+                }
             }
             all &= output.contains("The broker[");
         }
@@ -157,6 +164,7 @@ final class NodeProcesses {
                                     + "  broker " + layout.host() + ":" + layout.brokerPort(node)
                                     + "  gRPC " + grpcEndpoints.getOrDefault(node, "unknown")
                                     + (layout.brokerPort(node) == masterPort ? "  (master)" : ""));
+            line.getOut().println("  HTTP        " + httpUrls.getOrDefault(node, "unknown"));
             var unused = process.onExit()
                     .thenRunAsync(
                             () -> reportEnd(number, process),

@@ -71,7 +71,8 @@ final class StandaloneCluster {
      *
      * @param exit ends the process after its standard input has closed; null to ignore standard input
      */
-    int runNode(int node, StandaloneConfig configs, @Nullable IntConsumer exit) throws InterruptedException {
+    int runNode(int node, StandaloneConfig configs, int consolePort, @Nullable IntConsumer exit)
+            throws InterruptedException {
         BrokerConfig brokerConfig = run.configure(BrokerCommand.SERVER, () -> configs.broker(layout.nameServers()));
         if (brokerConfig == null) {
             return ServerRun.FAILED;
@@ -93,6 +94,9 @@ final class StandaloneCluster {
         }
         run.stopOnSignal(() -> stop(broker, nameServer));
         line.getOut().println(NodeProcesses.GRPC_LINE + StandaloneGrpc.open(broker, layout.defaultGrpcPort(node)));
+        line.getOut()
+                .println(NodeProcesses.HTTP_LINE
+                        + StandaloneHttp.open(broker, layout.defaultHttpPort(node), consolePort));
         String booted = BrokerCommand.awaitBootMessage(broker);
         line.getOut().println(NameServerCommand.bootMessage(nameServer));
         line.getOut().println(booted);

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -138,11 +139,13 @@ final class StandaloneCommand implements Callable<Integer> {
             nameServer.close();
             return code;
         });
-        String grpc = StandaloneGrpc.open(broker, StandaloneGrpc.DEFAULT_PORT);
+        List<String> apis = List.of(
+                "  gRPC        " + StandaloneGrpc.open(broker, StandaloneGrpc.DEFAULT_PORT),
+                "  HTTP        " + StandaloneHttp.open(broker, StandaloneHttp.DEFAULT_PORT, console.wantedPort(line)));
         String booted = BrokerCommand.awaitBootMessage(broker);
         line.getOut().println(NameServerCommand.bootMessage(nameServer));
         line.getOut().println(booted);
-        printBanner(line.getOut(), address, nameServer, broker, grpc, directory, console.start(address, config, line));
+        printBanner(line.getOut(), address, nameServer, broker, apis, directory, console.start(address, config, line));
         return run.awaitExit();
     }
 
@@ -198,7 +201,11 @@ final class StandaloneCommand implements Callable<Integer> {
         StandaloneCluster cluster = new StandaloneCluster(layout, run, line);
         return node == null
                 ? cluster.runAll(nameServer, console)
-                : cluster.runNode(node, layout.configOf(node, configs, broker, nameServer), supervised ? exit : null);
+                : cluster.runNode(
+                        node,
+                        layout.configOf(node, configs, broker, nameServer),
+                        console.wantedPort(line),
+                        supervised ? exit : null);
     }
 
     private Map<String, String> flags(Path directory) {
@@ -223,7 +230,7 @@ final class StandaloneCommand implements Callable<Integer> {
             String address,
             NameServer nameServer,
             Broker broker,
-            String grpc,
+            List<String> apis,
             Path directory,
             Optional<String> consoleUrl) {
 
@@ -232,7 +239,7 @@ final class StandaloneCommand implements Callable<Integer> {
         nameServer.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
         out.println("broker        " + broker.address());
         broker.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
-        out.println("  gRPC        " + grpc);
+        apis.forEach(out::println);
         consoleUrl.ifPresent(url -> out.println("console       " + url));
         out.println("data          " + directory);
         out.println();

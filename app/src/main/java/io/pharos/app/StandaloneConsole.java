@@ -49,6 +49,11 @@ final class StandaloneConsole {
         address(DEFAULT_NAME_SERVER_PORT, line);
     }
 
+    /** The port that the console asks for; 0 for any, or for none. */
+    int wantedPort(CommandLine line) {
+        return disabled ? 0 : address(DEFAULT_NAME_SERVER_PORT, line).getPort();
+    }
+
     /** Opens the port and returns the URL at once. The HTTP server starts in the background. */
     Optional<String> start(String nameServer, NameServerConfig servers, CommandLine line) {
         if (disabled) {

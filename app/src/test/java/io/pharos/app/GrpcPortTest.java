@@ -51,6 +51,38 @@ class GrpcPortTest {
     }
 
     @Test
+    void takenDefaultPortTurnsHttpOff() throws Exception {
+        try (ServerSocket taken = listen(0);
+                Broker broker = BrokerCommand.start(config(Map.of()))) {
+            int ofConsole = TestPorts.reserve();
+            assertThat(StandaloneHttp.open(broker, ofConsole, ofConsole)).startsWith("off (port ");
+            assertThat(broker.core().httpPort()).isZero();
+            assertThat(StandaloneHttp.open(broker, taken.getLocalPort(), 0))
+                    .startsWith("off (port " + taken.getLocalPort() + " is taken");
+            assertThat(StandaloneHttp.open(broker, 0, 0))
+                    .isEqualTo("http://127.0.0.1:" + broker.core().httpPort());
+        }
+        try (Broker broker = BrokerCommand.start(config(Map.of("httpServerPort", "-1")))) {
+            assertThat(StandaloneHttp.open(broker, 0, 0)).isEqualTo("off");
+        }
+    }
+
+    @Test
+    void configuredHttpPortMustBeFreeAndIsReleased() throws Exception {
+        int port = TestPorts.reserve();
+        BrokerConfig config = config(Map.of("httpServerPort", Integer.toString(port)));
+        try (ServerSocket taken = listen(port)) {
+            assertThatThrownBy(() -> BrokerCommand.start(config))
+                    .hasMessageContainingAll(":" + taken.getLocalPort(), "choose another httpServerPort");
+        }
+        for (int start = 0; start < 2; start++) {
+            try (Broker broker = BrokerCommand.start(config)) {
+                assertThat(StandaloneHttp.open(broker, 0, 0)).isEqualTo("http://127.0.0.1:" + port);
+            }
+        }
+    }
+
+    @Test
     void minusOneTurnsGrpcOff() throws Exception {
         try (Broker broker = BrokerCommand.start(config(Map.of("grpcServerPort", "-1")))) {
             assertThat(StandaloneGrpc.open(broker, 0)).isEqualTo("off");

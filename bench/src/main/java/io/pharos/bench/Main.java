@@ -8,6 +8,7 @@ import io.pharos.bench.client.ClientBenchmark;
 import io.pharos.bench.console.ConsoleBenchmark;
 import io.pharos.bench.deferred.DeferredBenchmark;
 import io.pharos.bench.developer.DeveloperBenchmark;
+import io.pharos.bench.http.HttpBenchmark;
 import io.pharos.bench.nameserver.NameServerBenchmark;
 import io.pharos.bench.pop.MoveBenchmark;
 import io.pharos.bench.pop.PopBenchmark;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
             KeysBenchmark.class,
             MoveBenchmark.class,
             GrpcBenchmark.class,
+            HttpBenchmark.class,
             ClientBenchmark.class,
             SpringBenchmark.class,
             BrokerBenchmark.class,

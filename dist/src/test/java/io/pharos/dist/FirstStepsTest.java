@@ -61,14 +61,16 @@ class FirstStepsTest {
 
     @Test
     void pagesWorkAsTyped() throws Exception {
-        Prerequisites.requirePrograms(SUBJECT, "unshare", "ip");
+        Prerequisites.requirePrograms(SUBJECT, "unshare", "ip", "curl", "jq", "python3", "php");
         Installation.Command probe =
                 installation.spawn(List.of("unshare", "--net", "--pid", "--mount-proc", "--fork", "true"));
         Prerequisites.require(probe.exitCode() == 0, SUBJECT, "namespaces need root: " + probe.output());
 
         blocks("README.md", "sh").flatMap(String::lines).forEach(this::type);
+        type("cat " + (steps.size() - 1) + ".out", "second light");
         type(blocks("examples/README.md", "").findFirst().orElseThrow().strip(), "hello");
         typeGuides();
+        typeHttpGuide();
         typeMistakes();
         type("kill $server; wait $server || true");
         typeTutorial();
@@ -118,6 +120,17 @@ class FirstStepsTest {
                     .filter(LEFT_OUT.asMatchPredicate().negate())
                     .forEach(this::type);
         }
+    }
+
+    private void typeHttpGuide() throws IOException {
+        String page = "docs/applications/http.md";
+        for (String language : List.of("python", "php")) {
+            script.append("cat >mailer.%s <<'END'\n%sEND\n"
+                    .formatted(
+                            language.replace("python", "py"),
+                            blocks(page, language).findFirst().orElseThrow()));
+        }
+        blocks(page, "sh").flatMap(String::lines).forEach(this::type);
     }
 
     private void typeMistakes() {

@@ -15,4 +15,9 @@ class GeneratedMovesTest {
     void keysKeepTheirOrder(@TempDir Path directory) {
         new Search(getClass(), Topology.TWO_GROUPS, directory).run(3, Generator::moves);
     }
+
+    @Test
+    void keysKeepTheirOrderOverHttp(@TempDir Path directory) {
+        new Search(getClass(), Topology.ELECTED, directory).run(2, Generator::overHttp);
+    }
 }

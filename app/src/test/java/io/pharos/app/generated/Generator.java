@@ -92,7 +92,7 @@ final class Generator {
         KeyedApplication.Kind[] kinds = KeyedApplication.Kind.values();
         KeyedApplication.Kind kind = kinds[Math.floorMod(seed, kinds.length)];
         List<Step> steps = new ArrayList<>(List.of(
-                new MoveSteps.StartApplication(kind, dice.between(1, 3)),
+                new MoveSteps.StartApplication(kind, dice.between(1, 3), false),
                 new MoveSteps.SendKeys(),
                 new MoveSteps.Join("b")));
         if (kind != KeyedApplication.Kind.LITE && seed % 4 == 1) {
@@ -132,6 +132,35 @@ final class Generator {
         return new Program(topology, Program.SMALL_FILES, steps);
     }
 
+    /** A program of {@link MoveSteps} in which HTTP and the other clients take turns, on an elected group and a second one. */
+    static Program overHttp(Topology topology, long seed) {
+        Dice dice = new Dice(seed, topology);
+        KeyedApplication.Kind kind = seed % 2 == 0 ? KeyedApplication.Kind.KEYS : KeyedApplication.Kind.ORDERED;
+        List<Step> steps = new ArrayList<>(List.of(
+                new MoveSteps.StartApplication(kind, dice.between(1, 3), true),
+                new MoveSteps.SendKeys(),
+                new MoveSteps.Join("b")));
+        List<List<Step>> events = new ArrayList<>(List.of(
+                List.of(new MachineSteps.MoveMaster()),
+                List.of(new MachineSteps.Restart("b", dice.flip())),
+                List.of(new MoveSteps.ChangeQueues(dice.between(1, 4))),
+                List.of(new MoveSteps.ToggleDrain("a"), new MoveSteps.SendKeys(), new MoveSteps.ToggleDrain("a")),
+                List.of(new MoveSteps.ToggleDrain("b"), new MoveSteps.SendKeys(), new MoveSteps.ToggleDrain("b"))));
+        while (!events.isEmpty()) {
+            // The consumer holds receipts through each event.
+            steps.addAll(List.of(
+                    new MoveSteps.SendKeys(),
+                    new MoveSteps.Receive(dice.any(List.of("a", "b")), dice.oneOf(1, 4, 32))));
+            steps.addAll(events.remove(dice.between(0, events.size() - 1)));
+            steps.addAll(List.of(
+                    new MoveSteps.SendKeys(),
+                    new MoveSteps.Receive(dice.any(List.of("a", "b")), 32),
+                    dice.flip() ? new MoveSteps.Finish(dice.flip()) : new MoveSteps.FinishAll()));
+        }
+        steps.add(new MoveSteps.FinishAll());
+        return new Program(topology, Program.SMALL_FILES, steps);
+    }
+
     private Map<String, String> settings() {
         Map<String, String> settings = new TreeMap<>(Program.SMALL_FILES);
         settings.put("flushDiskType", dice.chance(10) ? "SYNC_FLUSH" : "ASYNC_FLUSH");
@@ -149,7 +178,7 @@ final class Generator {
         World.TOPICS.forEach(topic -> steps.add(StepKinds.createTopic(dice, topic)));
         World.GROUPS.forEach(group -> steps.add(StepKinds.createGroup(dice, group)));
         steps.add(new UseClient(
-                dice.any(List.of(Clients.Kind.RAW, Clients.Kind.RAW, Clients.Kind.JAVA, Clients.Kind.GRPC))));
+                dice.any(List.of(Clients.Kind.RAW, Clients.Kind.HTTP, Clients.Kind.JAVA, Clients.Kind.GRPC))));
         if (dice.has(Feature.USERS)) {
             add(kindOf(CreateUser.class));
         }

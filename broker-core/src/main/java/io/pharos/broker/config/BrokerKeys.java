@@ -411,6 +411,13 @@ public final class BrokerKeys {
             65_535,
             Use.START,
             "Port of the gRPC API; 0 for any free one, -1 for none. Standalone uses 8081 if that is free.");
+    public static final ConfigKey<Long> HTTP_SERVER_PORT = number(
+            "httpServerPort",
+            -1,
+            -1,
+            65_535,
+            Use.START,
+            "Port of the HTTP API; 0 for any free one, -1 for none. Standalone uses 8082 on loopback if that is free.");
     public static final ConfigKey<String> GRPC_ADVERTISED_HOST = text(
             "grpcAdvertisedHost",
             "",

@@ -103,6 +103,7 @@ class BrokerConfigTest {
                         haListenPort=0
                         haMaxGapNotInSync=268435456
                         haMaxTimeSlaveNotCatchup=1500
+                        httpServerPort=-1
                         inSyncReplicas=1
                         initPopOffsetByCheckMsgInMem=true
                         leaveRelaySeconds=35

@@ -12,6 +12,7 @@ import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.priority.internal.PriorityStage;
 import io.pharos.broker.send.internal.InflatedSends;
 import io.pharos.broker.send.internal.SendPath;
+import io.pharos.broker.send.internal.UniqueKeys;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Quoted;

@@ -75,11 +75,10 @@ final class GrpcServer {
         System.setProperty(ACCEPT_OLD_GENERATED_CODE, "true");
         BrokerConfig config = core.config();
         loops = new MultiThreadIoEventLoopGroup(
-                core.eventLoopThreads(),
-                new DefaultThreadFactory("grpc", true),
-                NioIoHandler.newFactory());
+                core.eventLoopThreads(), new DefaultThreadFactory("grpc", true), NioIoHandler.newFactory());
         int maxRequestBytes = config.whole(ServerKeys.FRAME_LIMIT);
-        Brokers brokers = new Brokers(core, "gRPC", config.get(BrokerKeys.GRPC_ROUTE_MODE).equals("PROXY"));
+        Brokers brokers =
+                new Brokers(core, "gRPC", config.get(BrokerKeys.GRPC_ROUTE_MODE).equals("PROXY"));
         sessions = new ClientSessions(core, brokers, memory.heapBytes());
         api = new MessagingApi(core, brokers, sessions, inflating, memory.heapBytes());
         Duration idle = Duration.ofSeconds(config.get(ServerKeys.IDLE_SECONDS));
@@ -97,8 +96,7 @@ final class GrpcServer {
                 .permitKeepAliveTime(MIN_CLIENT_PING_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(idle.toSeconds(), TimeUnit.SECONDS)
-                .addStreamTracerFactory(
-                        CallMemory.within(new CallBudget(memory, config)))
+                .addStreamTracerFactory(CallMemory.within(new CallBudget(memory, config)))
                 .addService(api.definition())
                 .build();
         try {

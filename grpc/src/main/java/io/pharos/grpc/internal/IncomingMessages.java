@@ -22,8 +22,8 @@ final class IncomingMessages {
     private IncomingMessages() {}
 
     static PreparedMessage of(Message message, long maxBodyBytes, long nowMillis) {
-        MessageBuilder builder =
-                new MessageBuilder(message.getTopic().getName(), message.getBody().asReadOnlyByteBuffer(), maxBodyBytes);
+        MessageBuilder builder = new MessageBuilder(
+                message.getTopic().getName(), message.getBody().asReadOnlyByteBuffer(), maxBodyBytes);
         SystemProperties system = message.getSystemProperties();
         MessageKind kind = MessageKind.valueOf(typeOf(system).name());
         builder.addSearchable(message.getUserPropertiesMap(), system.getTag(), system.getKeysList());
@@ -76,7 +76,8 @@ final class IncomingMessages {
 
     private static void addTransaction(MessageBuilder builder, Message message) {
         builder.addSystemProperty(MessageProperties.HALF, "true", "the mark of a half message");
-        builder.addSystemProperty(MessageProperties.PRODUCER_GROUP, message.getTopic().getName(), "the topic");
+        builder.addSystemProperty(
+                MessageProperties.PRODUCER_GROUP, message.getTopic().getName(), "the topic");
         SystemProperties system = message.getSystemProperties();
         if (system.hasOrphanedTransactionRecoveryDuration()) {
             long seconds = system.getOrphanedTransactionRecoveryDuration().getSeconds();
@@ -85,7 +86,8 @@ final class IncomingMessages {
                         Code.BAD_REQUEST,
                         "the transaction recovery duration must be from 0 to " + MAX_RECOVERY_SECONDS + " s");
             }
-            builder.addSystemProperty(MessageProperties.CHECK_IMMUNITY_SECONDS, Long.toString(seconds), "the recovery duration");
+            builder.addSystemProperty(
+                    MessageProperties.CHECK_IMMUNITY_SECONDS, Long.toString(seconds), "the recovery duration");
         }
     }
 }

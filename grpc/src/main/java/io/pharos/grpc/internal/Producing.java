@@ -68,7 +68,8 @@ final class Producing {
             if (!message.getTopic().getName().equals(topic)) {
                 throw new ApiException(Code.MESSAGE_CORRUPTED, "the messages of one call must have the same topic");
             }
-            PreparedMessage checked = IncomingMessages.of(message, maxBodyBytes, core.clock().wallMillis());
+            PreparedMessage checked =
+                    IncomingMessages.of(message, maxBodyBytes, core.clock().wallMillis());
             if (own != null) {
                 TopicTraits.of(own).checkAccepts(checked.kind());
             }

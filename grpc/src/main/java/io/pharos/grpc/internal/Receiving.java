@@ -266,7 +266,9 @@ final class Receiving {
             message.getSystemPropertiesBuilder()
                     .setReceiptHandle(handle)
                     .setInvisibleDuration(
-                            renewals == null ? request.getInvisibleDuration() : Resources.duration(Renewals.LEASE_MILLIS));
+                            renewals == null
+                                    ? request.getInvisibleDuration()
+                                    : Resources.duration(Renewals.LEASE_MILLIS));
             if (renewals != null) {
                 renewals.add(handle, receipt, attemptId, counts, mayBeLost);
             }

@@ -180,7 +180,9 @@ final class Routes {
     }
 
     private static List<MessageType> acceptedTypes(String attribute) {
-        return MessageKind.acceptedBy(attribute).stream().map(kind -> MessageType.valueOf(kind.name())).toList();
+        return MessageKind.acceptedBy(attribute).stream()
+                .map(kind -> MessageType.valueOf(kind.name()))
+                .toList();
     }
 
     /** The network in which this broker has advertised an address of the client's access point; empty for its own. */

@@ -69,8 +69,21 @@ class ChartTest {
     void valuesOfAnOlderChartStillRender() {
         assertThat(
                         helm.render(
-                                "--set=external=null,tier=null,podAnnotations=null,podSecurityContext=null,serviceAccountName=null"))
+                                "--set=external=null,http=null,tier=null,podAnnotations=null,podSecurityContext=null,serviceAccountName=null"))
                 .isEqualTo(helm.render());
+    }
+
+    @Test
+    void httpApiIsOffUntilItIsEnabled() {
+        List<Node> release = helm.render("--set=http.enabled=true");
+
+        assertThat(helm.render().toString()).doesNotContain("8082");
+        assertThat(Helm.find(release, "Service", "pharos-http").text("spec.ports.0.targetPort"))
+                .isEqualTo("http-api");
+        assertThat(Helm.find(release, "StatefulSet", "pharos-broker-a").toString())
+                .contains("name=http-api, containerPort=8082");
+        assertThat(Helm.find(release, "ConfigMap", "pharos-conf").map("data").get("broker.conf"))
+                .contains("\nhttpServerPort=8082");
     }
 
     @Test

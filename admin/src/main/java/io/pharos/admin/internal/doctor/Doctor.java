@@ -108,6 +108,7 @@ public final class Doctor {
         for (BrokerClient broker : brokers) {
             BrokerGroup group = cluster.group(broker.name()).orElseThrow();
             findings.addAll(examineGroup(cluster, group, broker.ref().master()));
+            findings.addAll(HttpChecks.examine(group));
             group.replica(String.valueOf(broker.ref().master()))
                     .map(Replica::report)
                     .ifPresent(report -> masters.put(broker, report));

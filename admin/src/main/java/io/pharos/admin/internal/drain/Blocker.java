@@ -33,7 +33,7 @@ public record Blocker(
         TRANSACTION,
         /** Popped messages may still be redelivered. */
         POP,
-        /** gRPC clients know no other way into the cluster. */
+        /** gRPC or HTTP clients know no other way into the cluster. */
         GRPC_CLIENT
     }
 

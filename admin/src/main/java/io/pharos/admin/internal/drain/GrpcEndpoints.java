@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the gRPC clients that would lose the cluster with a broker group. An endpoint is harmless once it is known to lead
+ * Finds the gRPC and HTTP clients that would lose the cluster with a broker group. An endpoint is harmless once it is known to lead
  * to another group too, as a load balancer's does. To find that out, a drain makes its clients reconnect.
  */
 final class GrpcEndpoints {
@@ -74,9 +74,13 @@ final class GrpcEndpoints {
         return blockers;
     }
 
+    private static String subjectOf(String endpoint) {
+        return (endpoint.matches("https?://.*") ? "HTTP" : "gRPC") + " endpoint " + Quoted.bounded(endpoint);
+    }
+
     /** Warns once of an endpoint that is ignored. */
     private static boolean isIgnored(String endpoint, Set<String> ignored, List<String> warnings) {
-        String warning = "ignored: gRPC endpoint " + Quoted.bounded(endpoint);
+        String warning = "ignored: " + subjectOf(endpoint);
         if (ignored.contains(endpoint) && !warnings.contains(warning)) {
             warnings.add(warning);
         }
@@ -141,7 +145,7 @@ final class GrpcEndpoints {
                 ? Blocker.of(Blocker.Kind.GRPC_CLIENT, "gRPC clients", names.size(), named)
                 : Blocker.of(
                         Blocker.Kind.GRPC_CLIENT,
-                        "gRPC endpoint " + Quoted.bounded(endpoint),
+                        subjectOf(endpoint),
                         names.size(),
                         named + ", or use --ignore-endpoint " + Quoted.bounded(endpoint));
     }

@@ -57,7 +57,8 @@ final class PortProbe {
             socket.getOutputStream().write(HTTP_REQUEST.getBytes(ISO_8859_1));
             String start = new String(socket.getInputStream().readNBytes(HTTP_RESPONSE.length()), ISO_8859_1);
             if (start.equals(HTTP_RESPONSE)) {
-                return address + " serves HTTP, as the console and the metrics do, and is not a name server";
+                return address
+                        + " serves HTTP, as the console, the metrics and the HTTP API do, and is not a name server";
             }
             return HTTP2_SETTINGS.matcher(start).matches() ? address + " serves gRPC, and is not a name server" : null;
         } catch (IOException unknown) {

@@ -1,6 +1,7 @@
 package io.pharos.app.internal.cli;
 
 import io.pharos.base.Clock;
+import io.pharos.base.internal.DurationText;
 import io.pharos.protocol.frame.Quoted;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,21 +15,10 @@ import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
 /** Durations and points in time on the command line. */
 public final class Times {
-    private static final Pattern DURATION =
-            Pattern.compile("(?:(\\d{1,4})d)?(?:(\\d{1,5})h)?(?:(\\d{1,7})m)?(?:(\\d{1,9})s)?(?:(\\d{1,9})ms)?");
-    private static final List<Duration> UNITS = List.of(
-            Duration.ofDays(1),
-            Duration.ofHours(1),
-            Duration.ofMinutes(1),
-            Duration.ofSeconds(1),
-            Duration.ofMillis(1));
-
     /** The form of Apache RocketMQ's {@code consumeTimestamp}. */
     private static final DateTimeFormatter DIGITS =
             DateTimeFormatter.ofPattern("uuuuMMddHHmmss", Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
@@ -41,18 +31,12 @@ public final class Times {
 
     /** Parses {@code 500ms}, {@code 30s}, {@code 1h30m} or {@code 2d}. Used for every Duration option. */
     public static Duration duration(String text) {
-        Matcher parts = DURATION.matcher(text);
-        if (text.isEmpty() || !parts.matches()) {
+        Duration duration = DurationText.parse(text);
+        if (duration == null) {
             throw new TypeConversionException(
-                    "'" + Quoted.bounded(text) + "' is not a duration such as 500ms, 30s, 5m or 1h30m");
+                    "'" + Quoted.bounded(text) + "' is not a duration such as " + DurationText.EXAMPLES);
         }
-        Duration total = Duration.ZERO;
-        for (int i = 0; i < UNITS.size(); i++) {
-            if (parts.group(i + 1) != null) {
-                total = total.plus(UNITS.get(i).multipliedBy(Long.parseLong(parts.group(i + 1))));
-            }
-        }
-        return total;
+        return duration;
     }
 
     /**

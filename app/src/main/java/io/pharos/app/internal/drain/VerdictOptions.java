@@ -25,7 +25,7 @@ final class VerdictOptions {
     @Option(
             names = "--ignore-endpoint",
             paramLabel = "HOST:PORT",
-            description = "Does not wait for the gRPC clients that use this endpoint. Repeatable.")
+            description = "Does not wait for the gRPC or HTTP clients that use this endpoint. Repeatable.")
     private Set<String> endpoints = new TreeSet<>();
 
     @Option(

@@ -25,7 +25,9 @@ public final class Clients implements AutoCloseable {
     public enum Kind {
         RAW,
         JAVA,
-        GRPC
+        GRPC,
+        /** Its responses name no queue, so only {@link KeyedApplication} sends with it. */
+        HTTP
     }
 
     private final Cluster cluster;
@@ -33,6 +35,7 @@ public final class Clients implements AutoCloseable {
     private final Wire wire;
     private final JavaClient java;
     private final GrpcClient grpc;
+    private final HttpApplication http;
 
     /** The route at the first gRPC send to each topic name; empty once it has changed. Brokers cache it for some real time. */
     private final Map<String, List<QueueRef>> cachedRoutes = new HashMap<>();
@@ -48,6 +51,7 @@ public final class Clients implements AutoCloseable {
         this.wire = wire;
         java = new JavaClient(cluster, this::route, this::keyLayout);
         grpc = new GrpcClient(cluster, this::keyLayout);
+        http = new HttpApplication(cluster);
     }
 
     public void use(Kind next) {
@@ -168,12 +172,13 @@ public final class Clients implements AutoCloseable {
         return isForGrpc(send) ? grpc : new RawProducer(wire);
     }
 
-    /** Any client can recall a timer of an existing topic. */
-    public Producer recallerOf(Deferred timer) {
+    /** Returns whether the broker has accepted the recall. Any client can recall a timer of an existing topic. */
+    public boolean recall(Deferred timer) {
         return switch (timer.topic().equals(model.topic(timer.topic().name())) ? kind : Kind.RAW) {
-            case RAW -> new RawProducer(wire);
-            case JAVA -> java();
-            case GRPC -> grpc;
+            case RAW -> new RawProducer(wire).recall(timer);
+            case JAVA -> java().recall(timer);
+            case GRPC -> grpc.recall(timer);
+            case HTTP -> http.recall(timer);
         };
     }
 
@@ -188,6 +193,7 @@ public final class Clients implements AutoCloseable {
             case JAVA ->
                 java().popper(group.name(), queue.topic(), group.application().fromLatest());
             case GRPC -> grpc.popper(group.name(), queue.topic(), queue.broker());
+            case HTTP -> http.popper(group.name(), queue.topic(), List.of(queue.broker()));
         };
     }
 
@@ -198,6 +204,9 @@ public final class Clients implements AutoCloseable {
 
     /** The kind of {@link #holderOf}. */
     public static Kind kindOf(Delivery delivery) {
+        if (delivery.handle().startsWith(HttpApplication.HANDLE)) {
+            return Kind.HTTP;
+        }
         Kind client = delivery.handle().startsWith(JavaClient.HANDLE) ? Kind.JAVA : Kind.RAW;
         return delivery.handle().startsWith(GrpcClient.HANDLE) ? Kind.GRPC : client;
     }

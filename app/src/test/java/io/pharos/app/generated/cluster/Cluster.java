@@ -46,6 +46,11 @@ public abstract class Cluster implements AutoCloseable {
         return master(broker).grpcPort();
     }
 
+    /** Opens the HTTP ports of the replicas of a group that serve clients, if they are not open yet. */
+    public List<Integer> httpPorts(String broker) {
+        return List.of(master(broker).httpPort());
+    }
+
     /** The broker groups that have joined, running or not. */
     public List<String> brokers() {
         return List.of("a");
@@ -193,11 +198,16 @@ public abstract class Cluster implements AutoCloseable {
                 .getOrDefault(key, "");
     }
 
+    /** Those of group a. */
+    List<Node> replicas() {
+        return servers.nodes();
+    }
+
     /** Waits until all running replicas follow the master, and have its whole log. */
     void awaitReplicated() {
         Patience.until(
                 "the replicas are in sync",
-                () -> servers.nodes().stream()
+                () -> replicas().stream()
                         .filter(Node::isRunning)
                         .allMatch(node -> node.logEnd() == master("a").logEnd()
                                 && info(node, "pharosReplicationProblem").isEmpty()));

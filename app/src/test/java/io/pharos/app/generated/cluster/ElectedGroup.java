@@ -2,10 +2,14 @@ package io.pharos.app.generated.cluster;
 
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** A controller, and one broker group of two running replicas. */
+/** A controller, and broker group a with two running replicas. Groups of one broker can join it. */
 final class ElectedGroup extends Cluster {
     private final String controller;
+    private final SortedMap<String, Node> joined = new TreeMap<>();
 
     ElectedGroup(Servers servers) {
         super(servers);
@@ -31,14 +35,46 @@ final class ElectedGroup extends Cluster {
 
     @Override
     public List<String> readableReplicas(String broker) {
-        return servers.nodes().stream().map(Node::address).toList();
+        return nodesOf(broker).stream().map(Node::address).toList();
+    }
+
+    @Override
+    public List<Integer> httpPorts(String broker) {
+        return nodesOf(broker).stream().map(Node::httpPort).toList();
+    }
+
+    @Override
+    public List<String> brokers() {
+        return Stream.concat(Stream.of("a"), joined.keySet().stream()).toList();
+    }
+
+    @Override
+    public void start(String broker) {
+        joined.computeIfAbsent(broker, name -> servers.addNode("brokerName=" + name))
+                .start();
+        awaitServing(broker);
+    }
+
+    @Override
+    Node master(String broker) {
+        return nodesOf(broker).stream().filter(Node::isMaster).findFirst().orElse(null);
+    }
+
+    @Override
+    List<Node> replicas() {
+        return servers.nodes().stream()
+                .filter(node -> !joined.containsValue(node))
+                .toList();
+    }
+
+    private List<Node> nodesOf(String broker) {
+        return broker.equals("a")
+                ? replicas()
+                : Stream.ofNullable(joined.get(broker)).toList();
     }
 
     private Node slave() {
-        return servers.nodes().stream()
-                .filter(node -> !node.isMaster())
-                .findFirst()
-                .orElseThrow();
+        return replicas().stream().filter(node -> !node.isMaster()).findFirst().orElseThrow();
     }
 
     /** Even a single controller steps down after a pause, and then refuses. */

@@ -2,6 +2,8 @@ package io.pharos.app.generated.cluster;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.SettlingBroker;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.http.internal.HttpPort;
 import io.pharos.testcluster.BrokerNode;
 import io.pharos.testcluster.SkippingClock;
 import io.pharos.testkit.TestPorts;
@@ -83,6 +85,19 @@ final class Node {
             }
         }
         return grpcPort;
+    }
+
+    /** Opens the port if it is not open yet. */
+    int httpPort() {
+        BrokerCore core = broker.broker().core();
+        if (core.httpPort() == 0) {
+            try {
+                HttpPort.open(core, 0);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+        return core.httpPort();
     }
 
     void start() {

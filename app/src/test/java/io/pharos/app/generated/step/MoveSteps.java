@@ -93,10 +93,11 @@ public final class MoveSteps {
     }
 
     /** Creates the topic and the group, and starts the application. */
-    public record StartApplication(KeyedApplication.Kind kind, int queues) implements Step {
+    public record StartApplication(KeyedApplication.Kind kind, int queues, boolean usesHttp) implements Step {
         @Override
         public String sentence() {
-            return "Start an application of the kind " + kind + " with " + queues + " queues";
+            return "Start an application of the kind " + kind + " with " + queues + " queues"
+                    + (usesHttp ? ", which uses HTTP too" : "");
         }
 
         @Override
@@ -111,7 +112,12 @@ public final class MoveSteps {
                     .create(
                             Scope.ALL,
                             TOPIC,
-                            MoveSteps.queues(queues, queues, isLite ? Map.of("message.type", "LITE") : Map.of())));
+                            MoveSteps.queues(
+                                    queues,
+                                    queues,
+                                    isLite
+                                            ? Map.of("message.type", "LITE")
+                                            : usesHttp ? Map.of("dedup.window", "24h") : Map.of())));
             Map<String, String> attributes = switch (kind) {
                 case KEYS -> Map.of("key.max.inflight", "1");
                 case ORDERED -> Map.of();
@@ -121,7 +127,7 @@ public final class MoveSteps {
             World.succeed(groups.create(Scope.ALL, GROUP, null, attributes));
             World.succeed(groups.update(
                     Scope.ALL, GROUP, new GroupChange(null, kind == KeyedApplication.Kind.ORDERED, Map.of())));
-            world.moves = new State(new KeyedApplication(world.cluster, world.wire("moves"), kind), queues);
+            world.moves = new State(new KeyedApplication(world.cluster, world.wire("moves"), kind, usesHttp), queues);
             world.cluster.running().forEach(broker -> receive(world, broker, 1));
         }
     }

@@ -191,7 +191,7 @@ public final class ProducerSteps {
         public void run(World world) {
             Deferred timer = Picks.pick(reachable(world, Send.Timing.TIMED), age);
             world.note(timer.message());
-            timer.recalled(world.clients.recallerOf(timer).recall(timer));
+            timer.recalled(world.clients.recall(timer));
         }
     }
 

@@ -85,7 +85,9 @@ public interface BrokerCore {
     /** How many event loops a front end runs. */
     default int eventLoopThreads() {
         int configured = config().whole(ServerKeys.EVENT_LOOP_THREADS);
-        return configured > 0 ? configured : Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+        return configured > 0
+                ? configured
+                : Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
     }
 
     ServerMetrics metrics();
@@ -101,6 +103,12 @@ public interface BrokerCore {
      * @param stop is run when the broker stops, after all long polls have ended
      */
     void serveGrpc(int port, CompletableFuture<?> serving, Runnable stop);
+
+    /** {@code stop} is run when the broker stops, after all long polls have ended. */
+    void serveHttp(int port, Runnable stop);
+
+    /** The port of the HTTP API; 0 if the broker does not serve it. */
+    int httpPort();
 
     /**
      * Completes when new clients are served without delay: the gRPC server runs, and the reachable name servers have the

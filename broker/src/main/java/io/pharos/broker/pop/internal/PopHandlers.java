@@ -126,7 +126,8 @@ public final class PopHandlers {
 
     /** A remoting consumer of Apache RocketMQ is not known to be a push consumer before its heartbeat, so only the front ends get runs. */
     private static KeyRuns runsOf(Holder.Kind kind, Exchange exchange) {
-        boolean isSimpleConsumer = kind == Holder.Kind.FORWARDED || kind == Holder.Kind.STATELESS
+        boolean isSimpleConsumer = kind == Holder.Kind.FORWARDED
+                || kind == Holder.Kind.STATELESS
                 || (kind == Holder.Kind.POLLING && exchange.connection() instanceof VerifiedConnection);
         return isSimpleConsumer ? KeyRuns.IF_GROUP_ALLOWS : KeyRuns.NEVER;
     }

@@ -67,7 +67,9 @@ final class Poppers {
 
         /** Its connection is another broker's or a stand-in, and stays open when it has gone. */
         boolean isForwardedAndSilent(long nowMillis) {
-            return holder != null && (holder.kind() == Holder.Kind.FORWARDED || holder.kind() == Holder.Kind.STATELESS) && !mayBeWorking(nowMillis, 0);
+            return holder != null
+                    && (holder.kind() == Holder.Kind.FORWARDED || holder.kind() == Holder.Kind.STATELESS)
+                    && !mayBeWorking(nowMillis, 0);
         }
 
         /** A longer invisible time than that of its pops, without a renewal, is taken for the delay of a retry. */

@@ -21,7 +21,7 @@ public record ListGrpcClients() implements HeaderRequest {
     /**
      * A client.
      *
-     * @param endpoint what it is configured with: {@code host:port}, or a sorted list with semicolons; empty until it says so
+     * @param endpoint what it is configured with: {@code host:port}, or a sorted list with semicolons; empty until it says so. For a client of the HTTP API, it is a URL without a path
      * @param local whether that is this replica's port on a loopback address, which means another broker on another host
      */
     public record Client(String clientId, String address, String endpoint, boolean local) {}

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param batchSize raises the limit of a gRPC receive as a {@link BulkPop} does, without its other effects; 0 for none
  * @param stateless whether the client keeps no connection, so that the broker cannot notice its crash
  */
-public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, int batchSize, boolean stateless) implements Request {
+public record NamedPop(Request pop, String clientId, long subscribedMillisAgo, int batchSize, boolean stateless)
+        implements Request {
     /** How long a client that subscribes waits for the response at least. */
     public static final long JOIN_MILLIS = 2_000;
 

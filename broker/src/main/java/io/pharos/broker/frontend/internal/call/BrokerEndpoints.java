@@ -98,7 +98,8 @@ public final class BrokerEndpoints {
                 traits = traits.thenCompose(known -> known.isPresent() || master.isEmpty()
                         ? CompletableFuture.completedFuture(known)
                         : query(new Key(master.get(), topic))
-                                .thenApply(peer -> peer.filter(usable -> isUsable(usable.endpoint)).map(Peer::topic)));
+                                .thenApply(peer -> peer.filter(usable -> isUsable(usable.endpoint))
+                                        .map(Peer::topic)));
             }
             return traits;
         });
@@ -137,7 +138,7 @@ public final class BrokerEndpoints {
         if (answer.filter(this::isUsable).isEmpty() && noise.allows()) {
             LOG.warn(
                     "{} clients cannot use a broker of this topic broker=[{}] topic=[{}] reason=[{}]",
- brokers.protocol(),
+                    brokers.protocol(),
                     Quoted.bounded(key.address),
                     key.topic,
                     response == null

@@ -96,7 +96,8 @@ public final class Brokers {
      * @param topic whose route names the broker
      * @param wait how long the broker may hold the request
      */
-    public CompletableFuture<Reply> call(FrontEndCaller caller, String brokerName, String topic, Request request, Duration wait) {
+    public CompletableFuture<Reply> call(
+            FrontEndCaller caller, String brokerName, String topic, Request request, Duration wait) {
 
         if (brokerName.equals(ownName) && !isFixedSlave()) {
             return local(caller, request, Language.OTHER);

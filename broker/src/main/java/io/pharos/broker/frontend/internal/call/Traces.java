@@ -70,7 +70,10 @@ public final class Traces {
             writer.add(
                     caller.peer(),
                     subject(receipt.group(), receipt.topic(), StoredMessages.idOf(record), record.properties())
-                            .received(core.clock().wallMillis(), requestId(receipt), StoredMessages.attemptOf(record) - 1));
+                            .received(
+                                    core.clock().wallMillis(),
+                                    requestId(receipt),
+                                    StoredMessages.attemptOf(record) - 1));
         }
     }
 

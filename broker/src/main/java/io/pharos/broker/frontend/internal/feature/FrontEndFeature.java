@@ -91,6 +91,8 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private volatile int grpcPort;
     private volatile CompletableFuture<?> grpcServing = CompletableFuture.completedFuture(null);
     private volatile Runnable stopGrpc = () -> {};
+    private volatile int httpPort;
+    private volatile Runnable stopHttp = () -> {};
 
     /** {@code server} completes before any front end starts. */
     public FrontEndFeature(
@@ -156,6 +158,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                     return Reply.OK;
                 }));
         broker.onStop(StopStage.DISCONNECT, report -> {
+            stopHttp.run();
             stopGrpc.run();
             cluster.close();
         });
@@ -312,6 +315,17 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         grpcPort = port;
         grpcServing = serving;
         stopGrpc = stop;
+    }
+
+    @Override
+    public void serveHttp(int port, Runnable stop) {
+        httpPort = port;
+        stopHttp = stop;
+    }
+
+    @Override
+    public int httpPort() {
+        return httpPort;
     }
 
     /** Whether gRPC clients would wait in the accept queue. */

@@ -39,14 +39,16 @@ public final class MessageBuilder {
     public static void checkBodySize(long bytes, long maxBodyBytes) {
         if (bytes > maxBodyBytes) {
             throw new InvalidInput(
-                    Part.BODY_SIZE, "the body has " + bytes + " bytes, and the broker's maxMessageSize is " + maxBodyBytes);
+                    Part.BODY_SIZE,
+                    "the body has " + bytes + " bytes, and the broker's maxMessageSize is " + maxBodyBytes);
         }
     }
 
     /** Adds what filters and lookups see. An empty tag is none. */
     public void addSearchable(Map<String, String> userProperties, String tag, List<String> keys) {
         if (userProperties.size() > MAX_USER_PROPERTIES) {
-            throw new InvalidInput(Part.PROPERTIES_SIZE, "a message may have " + MAX_USER_PROPERTIES + " user properties");
+            throw new InvalidInput(
+                    Part.PROPERTIES_SIZE, "a message may have " + MAX_USER_PROPERTIES + " user properties");
         }
         int bytes = utf8Length(tag);
         for (Map.Entry<String, String> property : userProperties.entrySet()) {
@@ -111,7 +113,8 @@ public final class MessageBuilder {
     /** To be called once. */
     public PreparedMessage build(String id, MessageKind kind, int sysFlag, long bornMillis) {
         add(MessageProperties.UNIQUE_KEY, word(id, Part.ID, "the message id"));
-        return new PreparedMessage(topic, id, kind, orderingKey, idempotencyKey, text.toString(), sysFlag, bornMillis, body);
+        return new PreparedMessage(
+                topic, id, kind, orderingKey, idempotencyKey, text.toString(), sysFlag, bornMillis, body);
     }
 
     private void add(String name, String value) {

@@ -30,6 +30,20 @@ public record PreparedMessage(
     /** The request that stores it. The producers of a front end have no group, so the topic's name stands in. */
     public SendMessage toRequest(int queueId) {
         return new SendMessage(
-                SendMessage.Form.SHORT, topic, topic, "", 0, queueId, sysFlag, bornMillis, 0, properties, 0, false, null, false, body.duplicate());
+                SendMessage.Form.SHORT,
+                topic,
+                topic,
+                "",
+                0,
+                queueId,
+                sysFlag,
+                bornMillis,
+                0,
+                properties,
+                0,
+                false,
+                null,
+                false,
+                body.duplicate());
     }
 }

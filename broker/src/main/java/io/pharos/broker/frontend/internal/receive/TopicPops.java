@@ -50,13 +50,16 @@ public record TopicPops(
     private static final long LATE_RESPONSE_MILLIS = 30_000;
 
     /** The response of the broker group that had messages. {@code release} must run once they are converted or given back. */
-    public record Found(Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining, Runnable release) {}
+    public record Found(
+            Reply reply, Function<MessageRecord, Handles.Receipt> receiptOf, long remaining, Runnable release) {}
 
     /** {@code maxPerName} limits the messages of one lite topic in a response. */
-    public static TopicPops ofLiteGroup(Brokers brokers, FrontEndCaller caller, boolean isPush, PopMessage terms, int maxPerName) {
+    public static TopicPops ofLiteGroup(
+            Brokers brokers, FrontEndCaller caller, boolean isPush, PopMessage terms, int maxPerName) {
         String filter = Objects.requireNonNullElse(terms.expression(), "").strip();
         if (!filter.isEmpty() && !filter.equals("*")) {
-            throw new RequestFailed(ResponseCode.SUBSCRIPTION_PARSE_FAILED,
+            throw new RequestFailed(
+                    ResponseCode.SUBSCRIPTION_PARSE_FAILED,
                     "a lite consumer receives all messages of its lite topics; use the filter *");
         }
         PopLiteMessage lite = new PopLiteMessage(

@@ -140,9 +140,7 @@ public final class SendTargets {
             return new MessageQueue(candidates.topic, ownName, -1);
         }
         MessageQueue queue = choose(
-                reachable(writable(candidates)),
-                candidates,
-                count -> placement.indexOf(message.identity(), count));
+                reachable(writable(candidates)), candidates, count -> placement.indexOf(message.identity(), count));
         return new MessageQueue(candidates.topic, queue.brokerName(), -1);
     }
 
@@ -177,7 +175,9 @@ public final class SendTargets {
     /** The queues that an operator has listed in {@code ORDER_TOPIC_CONFIG}. */
     private static Slots listedIn(Optional<TopicRoute> route) {
         try {
-            return route.map(TopicRoute::orderTopicConf).map(list -> Slots.parse("0 true " + list)).orElse(Slots.NONE);
+            return route.map(TopicRoute::orderTopicConf)
+                    .map(list -> Slots.parse("0 true " + list))
+                    .orElse(Slots.NONE);
         } catch (IllegalArgumentException | RequestFailed malformed) {
             return Slots.NONE;
         }
@@ -209,8 +209,10 @@ public final class SendTargets {
         }
         String name = queues.get(broker).brokerName();
         if (candidates.excluded.contains(name)) {
-            throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE,
-                    "broker[" + name + "] keeps this message's order, and does not serve " + brokers.protocol() + " now; try again");
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "broker[" + name + "] keeps this message's order, and does not serve " + brokers.protocol()
+                            + " now; try again");
         }
         return new MessageQueue(topic, name, index);
     }

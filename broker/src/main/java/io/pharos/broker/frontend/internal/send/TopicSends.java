@@ -113,7 +113,8 @@ public final class TopicSends {
                 .thenCompose(first -> !mayGoElsewhere(first, caller)
                         ? CompletableFuture.completedFuture(first)
                         : targets.other(target, candidates)
-                                .thenCompose(other -> other.map(queue -> store(message, message.toRequest(queue.queueId()), queue, caller)
+                                .thenCompose(other -> other.map(queue -> store(
+                                                        message, message.toRequest(queue.queueId()), queue, caller)
                                                 .thenApply(second -> second.after(first)))
                                         .orElseGet(() -> CompletableFuture.completedFuture(first))));
     }
@@ -147,7 +148,8 @@ public final class TopicSends {
             SendTargets.Candidates candidates,
             int attemptsLeft) {
         MessageQueue target = keyed.queue();
-        Request request = new KeyedSend(message.toRequest(target.queueId()), keyed.slots().version(), keyed.byJumpHash());
+        Request request =
+                new KeyedSend(message.toRequest(target.queueId()), keyed.slots().version(), keyed.byJumpHash());
         return store(message, request, target, caller).thenCompose(result -> {
             Throwable failure = result.failure();
             if (failure == null

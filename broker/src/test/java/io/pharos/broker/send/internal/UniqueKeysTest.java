@@ -1,4 +1,4 @@
-package io.pharos.broker.send;
+package io.pharos.broker.send.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.pharos.broker.send;
+package io.pharos.broker.send.internal;
 
 import io.pharos.base.Clock;
 import java.time.Instant;
@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * process id (2), identity hash of this object (4), milliseconds since the start of the month (4) and counter (2), in
  * upper-case hexadecimal. Tools search for a message around the time in its key. Thread-safe.
  */
-final class UniqueKeys {
+public final class UniqueKeys {
     private final Clock clock;
     private final ZoneId zone;
     private final String prefix;
@@ -23,7 +23,7 @@ final class UniqueKeys {
      * @param zone the time zone in which months start
      * @param address at least 4 bytes, of which the last four are used
      */
-    UniqueKeys(Clock clock, ZoneId zone, byte[] address) {
+    public UniqueKeys(Clock clock, ZoneId zone, byte[] address) {
         this.clock = clock;
         this.zone = zone;
         HexFormat hex = HexFormat.of().withUpperCase();
@@ -33,7 +33,8 @@ final class UniqueKeys {
                 + hex.toHexDigits(System.identityHashCode(this));
     }
 
-    String next() {
+    /** A key that this generator has not returned before. */
+    public String next() {
         HexFormat hex = HexFormat.of().withUpperCase();
         return prefix + hex.toHexDigits((int) sinceMonthBegan()) + hex.toHexDigits((short) counter.getAndIncrement());
     }

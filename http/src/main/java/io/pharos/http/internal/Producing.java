@@ -1,0 +1,140 @@
+package io.pharos.http.internal;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.BrokerEndpoints;
+import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.message.InvalidInput;
+import io.pharos.broker.frontend.internal.message.MessageKind;
+import io.pharos.broker.frontend.internal.message.PreparedMessage;
+import io.pharos.broker.frontend.internal.message.TopicTraits;
+import io.pharos.broker.frontend.internal.send.Placement;
+import io.pharos.broker.frontend.internal.send.SendResult;
+import io.pharos.broker.frontend.internal.send.SendTargets;
+import io.pharos.broker.frontend.internal.send.TopicSends;
+import io.pharos.broker.send.internal.UniqueKeys;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** The operations send, batch and recall. Thread-safe. */
+final class Producing {
+    private final BrokerCore core;
+    private final Brokers brokers;
+    private final BrokerEndpoints endpoints;
+    private final Problems problems;
+    private final TopicSends sends;
+    private final UniqueKeys ids;
+
+    /** A message without a key stays on the broker that has received it, if that can store it. */
+    private static final class JavaClientPlacement implements Placement {
+        @Override
+        public boolean followsJavaClient() {
+            return true;
+        }
+
+        @Override
+        public boolean spreads() {
+            return false;
+        }
+
+        @Override
+        public int indexOf(String identity, int count) {
+            return Math.floorMod(identity.hashCode(), count);
+        }
+    }
+
+    Producing(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints, Problems problems) {
+        this.core = core;
+        this.brokers = brokers;
+        this.endpoints = endpoints;
+        this.problems = problems;
+        sends = new TopicSends(core, brokers, new SendTargets(core, brokers, endpoints, new JavaClientPlacement()));
+        // Brokers in containers may have the same process id, and need not have an IPv4 address.
+        byte[] source = new byte[Integer.BYTES];
+        new SecureRandom().nextBytes(source);
+        ids = new UniqueKeys(core.clock(), ZoneId.systemDefault(), source);
+    }
+
+    CompletableFuture<Response> send(String topic, HttpHeaders headers, ByteBuffer body, HttpCaller caller) {
+        return store(List.of(prepare(topic, MessageFields.of(headers, body))), caller)
+                .thenApply(results -> {
+                    Response.Result result = resultOf(results.get(0));
+                    Problem problem = result.problem();
+                    return problem == null ? Response.ok(result.members()) : Response.of(problem, result.members());
+                });
+    }
+
+    /** Nothing is stored unless all messages are valid. */
+    CompletableFuture<Response> batch(String topic, ByteBuffer body, HttpCaller caller) {
+        List<MessageFields> given = Requests.batch(body);
+        List<PreparedMessage> messages = new ArrayList<>(given.size());
+        for (MessageFields fields : given) {
+            try {
+                messages.add(prepare(topic, fields));
+            } catch (Problem | InvalidInput invalid) {
+                throw problems.of(invalid).in("messages[" + messages.size() + "]");
+            }
+        }
+        return store(messages, caller)
+                .thenApply(results -> Response.ofAll(
+                        "messages",
+                        results.stream().map(this::resultOf).toList(),
+                        mayBeStored(results.stream().anyMatch(SendResult::mayBeStored))));
+    }
+
+    CompletableFuture<Response> recall(String topic, ByteBuffer body, HttpCaller caller) {
+        return brokers.recall(caller, topic, Requests.recall(body)).thenApply(id -> Response.empty());
+    }
+
+    private PreparedMessage prepare(String topic, MessageFields fields) {
+        return fields.prepare(
+                topic,
+                ids.next(),
+                core.config().get(BrokerKeys.MAX_MESSAGE_SIZE),
+                core.clock().wallMillis());
+    }
+
+    private CompletableFuture<List<SendResult>> store(List<PreparedMessage> messages, HttpCaller caller) {
+        return endpoints.traitsOf(messages.get(0).topic()).thenCompose(traits -> {
+            traits.ifPresent(topic -> messages.forEach(message -> check(topic, message)));
+            return sends.send(messages, caller);
+        });
+    }
+
+    private static void check(TopicTraits topic, PreparedMessage message) {
+        if (topic.messageType().equals(MessageKind.TRANSACTION.name())
+                || topic.messageType().equals(MessageKind.LITE.name())) {
+            throw ProblemCode.UNSUPPORTED.because("topic[" + topic.name() + "] accepts only " + topic.messageType()
+                    + " messages, which HTTP cannot send");
+        }
+        topic.checkAccepts(message.kind());
+        if (message.idempotencyKey() != null && topic.lacksWindow()) {
+            throw ProblemCode.NO_DEDUP_WINDOW.because("topic[" + topic.name()
+                    + "] has no deduplication window, so an idempotency key would have no effect");
+        }
+    }
+
+    private Response.Result resultOf(SendResult result) {
+        Throwable failure = result.failure();
+        if (failure != null) {
+            return new Response.Result(problems.of(failure), mayBeStored(result.mayBeStored()));
+        }
+        String recallHandle = Objects.requireNonNull(result.stored()).recallHandle();
+        return new Response.Result(null, json -> {
+            json.writeStringField("id", result.id());
+            if (recallHandle != null) {
+                json.writeStringField("recallHandle", recallHandle);
+            }
+        });
+    }
+
+    static Response.Members mayBeStored(boolean value) {
+        return json -> json.writeBooleanField("mayBeStored", value);
+    }
+}

@@ -1,0 +1,119 @@
+package io.pharos.http.internal;
+
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.frame.Quoted;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Parses the JSON bodies of the operations. Each method throws a {@link Problem} if its body is invalid. */
+final class Requests {
+    static final List<String> RECEIVE_FIELDS = List.of("max", "waitSeconds", "invisibleSeconds", "tags", "sql");
+
+    static final int MAX_WAIT_SECONDS = 60;
+    static final int MAX_INVISIBLE_SECONDS = 12 * 3_600;
+
+    /** A receive keeps its filter while it waits. */
+    private static final int MAX_FILTER_CHARS = 16_384;
+
+    private static final String BODY = "the body";
+
+    private Requests() {}
+
+    /** The options of a receive, with their defaults. */
+    static final class Receive {
+        int max = 1;
+        int waitSeconds;
+        int invisibleSeconds = 30;
+        String filterType = Subscription.TAG;
+        String filter = "";
+    }
+
+    /** The body of an extend. */
+    static final class Extend {
+        List<String> receipts = List.of();
+        int invisibleSeconds = -1;
+    }
+
+    static List<MessageFields> batch(ByteBuffer body) {
+        return onlyField("messages", body, json -> json.list(MessageFields::read));
+    }
+
+    static String recall(ByteBuffer body) {
+        return onlyField("handle", body, JsonBody::string);
+    }
+
+    static List<String> ack(ByteBuffer body) {
+        return onlyField("receipts", body, json -> json.list(JsonBody::string));
+    }
+
+    private static <T> T onlyField(String name, ByteBuffer body, JsonBody.Value<T> value) {
+        return JsonBody.read(BODY, body, json -> {
+            List<T> found = new ArrayList<>(1);
+            json.object(List.of(name), same -> found.add(value.read(json)));
+            if (found.isEmpty()) {
+                throw JsonBody.missing(name);
+            }
+            return found.get(0);
+        });
+    }
+
+    static Extend extend(ByteBuffer body) {
+        return JsonBody.read(BODY, body, json -> {
+            Extend request = new Extend();
+            json.object(List.of("receipts", "invisibleSeconds"), name -> {
+                if (name.equals("receipts")) {
+                    request.receipts = json.list(JsonBody::string);
+                } else {
+                    request.invisibleSeconds = json.number(0, MAX_INVISIBLE_SECONDS);
+                }
+            });
+            if (request.receipts.isEmpty() || request.invisibleSeconds < 0) {
+                throw JsonBody.missing(request.receipts.isEmpty() ? "receipts" : "invisibleSeconds");
+            }
+            return request;
+        });
+    }
+
+    static Receive receive(ByteBuffer body) {
+        return JsonBody.read(BODY, body, json -> {
+            Receive request = new Receive();
+            json.object(RECEIVE_FIELDS, name -> {
+                switch (name) {
+                    case "max" -> request.max = json.number(1, JsonBody.MAX_ENTRIES);
+                    case "waitSeconds" -> request.waitSeconds = json.number(0, MAX_WAIT_SECONDS);
+                    case "invisibleSeconds" -> request.invisibleSeconds = json.number(1, MAX_INVISIBLE_SECONDS);
+                    default -> readFilter(request, name, json);
+                }
+            });
+            return request;
+        });
+    }
+
+    private static void readFilter(Receive request, String field, JsonBody json) throws IOException {
+        boolean isSql = field.equals("sql");
+        String filter = isSql ? json.string() : String.join("||", json.listOrEmpty(Requests::readTag));
+        if (!isSql && filter.isEmpty()) {
+            // Generated clients send an empty list for one that is not set.
+            return;
+        }
+        if (!request.filter.isEmpty()) {
+            throw ProblemCode.INVALID_FILTER.because("give either tags or sql");
+        }
+        if (filter.isBlank() || filter.length() > MAX_FILTER_CHARS) {
+            throw ProblemCode.INVALID_FILTER.because(field + " must have 1 to " + MAX_FILTER_CHARS + " characters");
+        }
+        request.filterType = isSql ? Subscription.SQL92 : Subscription.TAG;
+        request.filter = filter;
+    }
+
+    private static String readTag(JsonBody json) throws IOException {
+        String tag = json.string();
+        if (tag.isBlank() || tag.contains("|")) {
+            throw ProblemCode.INVALID_FILTER.because(
+                    "[" + Quoted.bounded(tag) + "] is no tag; give each tag its own entry, without '|'");
+        }
+        return tag;
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * The HTTP API, served by the broker. Each request is translated into the broker's own requests, by the classes that the
+ * gRPC API uses too. Nothing outlives a request, so any broker can serve the next one.
+ *
+ * <p>{@code HttpConnection} reads one request at a time, and enforces the limits of size and time. {@code HttpApi} admits a
+ * request by its head, before its body is read. {@code openapi.json} describes the operations.
+ */
+@NullMarked
+package io.pharos.http.internal;
+
+import org.jspecify.annotations.NullMarked;

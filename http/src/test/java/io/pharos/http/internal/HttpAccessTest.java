@@ -1,0 +1,223 @@
+package io.pharos.http.internal;
+
+import static io.pharos.http.internal.ProblemCode.ACCESS_DENIED;
+import static io.pharos.http.internal.ProblemCode.TOO_MANY_REQUESTS;
+import static io.pharos.http.internal.ProblemCode.UNAUTHENTICATED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.pharos.admin.PharosAdmin;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.http.internal.ApiClient.Reply;
+import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.internal.PortGuard;
+import io.pharos.suite.internal.Tags;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
+import io.pharos.testcluster.Users;
+import io.pharos.testkit.TestCertificate;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Users, rights, quotas and TLS. The topics are on the group b, so a forwards all requests. */
+@Tag(Tags.INTEGRATION)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HttpAccessTest {
+    private static final String SECRET = "sé:cret";
+
+    private TestCertificate certificate;
+    private TestCluster cluster;
+    private List<ApiClient> brokers;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        certificate = TestCertificate.create(directory, "localhost");
+        cluster = TestCluster.local(directory)
+                .secured()
+                .master(
+                        "a",
+                        "tls.server.certPath=" + certificate.certificate(),
+                        "tls.server.keyPath=" + certificate.key())
+                .master("b", "autoCreateSubscriptionGroup=false")
+                .start();
+        brokers = List.of(ApiClient.open(cluster.broker("a-1")), ApiClient.open(cluster.broker("b-1")));
+        try (PharosAdmin admin = PharosAdmin.builder(cluster.namesrvAddr())
+                .credentials("root", "root-secret")
+                .connect()) {
+            admin.groups().create("workers", 2, Map.of());
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private void asRoot(BrokerNode node, Request request) {
+        Command response = node.server()
+                .core()
+                .cluster()
+                .call(node.address(), new SignedRequest(request, Users.ROOT), Duration.ofMinutes(1))
+                .join();
+        assertThat(response.code()).as(response.remark()).isZero();
+    }
+
+    /** Creates a user, and a topic of the same name on which it has these rights. */
+    private void addUser(String name, AclAction... actions) {
+        asRoot(
+                cluster.broker("b-1"),
+                new CreateTopic(new TopicConfig(name, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()), "TBW102", null));
+        List<AclEntry> rights =
+                List.of(AclEntry.allow("Topic:" + name, actions), AclEntry.allow("Group:*", AclAction.SUB));
+        cluster.brokers()
+                .forEach(node ->
+                        asRoot(node, new AddUser(new UserDetails(new UserInfo(name, SECRET, false, true), rights))));
+        await().until(() -> cluster.broker("a-1")
+                .server()
+                .core()
+                .cluster()
+                .route(name)
+                .join()
+                .isPresent());
+    }
+
+    @Test
+    void onlyAUserWithItsSecretIsServed() {
+        addUser("owner", AclAction.PUB, AclAction.SUB);
+        for (ApiClient broker : brokers) {
+            Reply anonymous = broker.send("owner", "x").refused(UNAUTHENTICATED).storedNothing();
+            assertThat(anonymous.headers().firstValue("WWW-Authenticate"))
+                    .get()
+                    .asString()
+                    .startsWith("Basic ");
+            broker.with("Authorization", "Bearer token").send("owner", "x").refused(UNAUTHENTICATED);
+            broker.with("Authorization", "Basic !").send("owner", "x").refused(UNAUTHENTICATED, "Base64");
+            broker.as("owner", "").send("owner", "x").refused(UNAUTHENTICATED);
+            broker.as("nobody", SECRET).send("owner", "x").refused(UNAUTHENTICATED, "not found");
+
+            ApiClient owner = broker.as("owner", SECRET);
+            owner.send("owner", "mine").ok();
+            // On the connection that the owner has just used.
+            broker.as("owner", "wrong").receive("workers", "owner", "").refused(UNAUTHENTICATED);
+            Reply received = owner.receive("workers", "owner", "{'max':9}");
+            assertThat(received.texts()).containsExactly("mine");
+            broker.ack("workers", "owner", received.receipts()).refused(UNAUTHENTICATED);
+            owner.ack("workers", "owner", received.receipts()).ok();
+            owner.receive("absent", "owner", "").refused(ProblemCode.GROUP_NOT_FOUND);
+        }
+    }
+
+    @Test
+    void rightsApplyToEachOperation() {
+        addUser("writer", AclAction.PUB);
+        addUser("reader", AclAction.SUB);
+        ApiClient root = brokers.get(1).as("root", "root-secret");
+        root.send("writer", "x").ok();
+        List<String> receipts = root.receive("workers", "writer", "").receipts();
+        String handle = root.send("reader", "x", "Pharos-Delay", "1h").ok().field("recallHandle");
+
+        for (ApiClient broker : brokers) {
+            ApiClient writer = broker.as("writer", SECRET);
+            writer.receive("workers", "writer", "{'waitSeconds':60}").refused(ACCESS_DENIED, "Topic:writer");
+            writer.ack("workers", "writer", receipts).refused(ACCESS_DENIED);
+            writer.extend("workers", "writer", receipts, 0).refused(ACCESS_DENIED);
+            ApiClient reader = broker.as("reader", SECRET);
+            reader.send("reader", "x").refused(ACCESS_DENIED, "Topic:reader").storedNothing();
+            reader.batch("reader", "{'text':'x','key':'k'}", "{'text':'y'}")
+                    .refused(ACCESS_DENIED)
+                    .storedNothing();
+            reader.recall("reader", handle).refused(ACCESS_DENIED);
+            assertThat(reader.receive("workers", "reader", "").messages()).isEmpty();
+        }
+    }
+
+    @Test
+    void quotaRefusesWithRetryAfter() {
+        addUser("limited", AclAction.PUB);
+        asRoot(
+                cluster.broker("b-1"),
+                new SetQuota(new Quota(QuotaSubject.user("limited"), Map.of(Limit.BYTES_IN, 1L))));
+        brokers.get(0).as("limited", SECRET).send("limited", "x".repeat(10_000)).ok();
+
+        for (ApiClient broker : brokers) {
+            broker.as("limited", SECRET)
+                    .send("limited", "x")
+                    .refused(TOO_MANY_REQUESTS, "quota")
+                    .storedNothing();
+        }
+    }
+
+    @Test
+    void portServesTlsAndAUserUnderAnyHostName() throws Exception {
+        addUser("remote", AclAction.PUB);
+        Socket socket = TestCertificate.trustingFactory(certificate)
+                .createSocket("127.0.0.1", brokers.get(0).port());
+        try (RawClient client = new RawClient(socket)) {
+            client.write(RawClient.post(
+                    "/v1/topics/remote/messages",
+                    "x",
+                    "Host: mq.example.com",
+                    "Authorization: " + ApiClient.basic("remote", SECRET)));
+
+            assertThat(client.read()).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    /** The channel's peer has no loopback address. */
+    @Test
+    void secretInPlainTextIsRefusedBeyondLoopback() {
+        BrokerCore core = cluster.broker("a-1").server().core();
+        EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter()) {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress("192.0.2.1", 50_000);
+            }
+        };
+        PortGuard.Peer peer = core.portGuard().admit(channel.pipeline().firstContext(), "http/1.1");
+        HttpHeaders headers = new DefaultHttpHeaders().add("Authorization", ApiClient.basic("root", "root-secret"));
+
+        assertThatThrownBy(() -> HttpCaller.of(peer, headers, core))
+                .isInstanceOfSatisfying(
+                        Problem.class, problem -> assertThat(problem.code()).isEqualTo(ProblemCode.TLS_REQUIRED));
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void descriptionNeedsNoUser() {
+        assertThat(brokers.get(0)
+                        .call(Operation.OPENAPI, "", "", new byte[0])
+                        .join()
+                        .ok()
+                        .json())
+                .isEqualTo(Description.FILE);
+    }
+}
