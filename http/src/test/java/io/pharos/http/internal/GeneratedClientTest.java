@@ -22,7 +22,6 @@ class GeneratedClientTest {
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private static final String PROGRAM = """
-        import java.nio.file.Files;
         import java.util.List;
         import java.util.Map;
         import org.openapitools.client.ApiClient;
@@ -35,8 +34,7 @@ class GeneratedClientTest {
                 ApiClient client = new ApiClient();
                 client.updateBaseUri(arguments[0]);
                 MessagesApi api = new MessagesApi(client);
-                var file = Files.writeString(Files.createFile(java.nio.file.Path.of("body")), "single").toFile();
-                api.send("T", file, "k", "paid", null, null, null, null, null);
+                api.send("T", "single", "k", "paid", null, null, null, null, null);
                 Results sent = api.sendBatch("T", new Batch()
                         .addMessagesItem(new Message().base64(new byte[] {0, 1}).properties(Map.of("n", "1")))
                         .addMessagesItem(new Message().text("later").deliverAt(java.time.OffsetDateTime.now().plusHours(1))));
