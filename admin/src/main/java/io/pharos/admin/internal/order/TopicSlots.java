@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.GetSlots;
@@ -89,18 +90,19 @@ final class TopicSlots {
                 .collect(Collectors.toSet());
         brokers = new TreeMap<>(Comparator.comparing(BrokerClient::name));
         all.forEach((broker, own) -> own.forEach(status -> brokers.put(broker, status)));
+        Partial<Map<String, Optional<TopicRoute>>> routes = client.gather(
+                client.nameServers(),
+                address -> client.find(
+                        address,
+                        new GetRouteInfo(topic, true, false, null),
+                        ResponseCode.TOPIC_NOT_EXIST,
+                        RouteCodec::decode));
+        if (routes.value().isEmpty()) {
+            // Without a route, the topic would seem to have no keys to move.
+            routes.requireComplete();
+        }
         // A name server that has just started may know only some of the brokers.
-        route = client
-                .gather(
-                        client.nameServers(),
-                        address -> client.find(
-                                address,
-                                new GetRouteInfo(topic, true, false, null),
-                                ResponseCode.TOPIC_NOT_EXIST,
-                                RouteCodec::decode))
-                .value()
-                .values()
-                .stream()
+        route = routes.value().values().stream()
                 .flatMap(Optional::stream)
                 .max(Comparator.comparingInt(known -> known.queues().size()))
                 .orElse(Route.MISSING.source());
