@@ -40,6 +40,7 @@
     <module>console</module>
     <module>http</module>
     <module>app</module>
+    <module>simulation</module>
     <module>bom</module>
     <module>dist</module>
     <module>interop/peers/rocketmq-4.9.7</module>

@@ -1,0 +1,90 @@
+package io.pharos.simulation;
+
+import io.pharos.simulation.history.History;
+import io.pharos.simulation.rule.Finding;
+import io.pharos.simulation.rule.Finding.Kind;
+import io.pharos.simulation.run.Run;
+import io.pharos.simulation.scenario.Step.Verb;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * The faults of Pharos that are not fixed yet, and how a search recognizes each. The scenario of the same name in {@code
+ * scenarios/known} describes a fault, and must still show it. With the fix, delete the constant, and move the scenario to
+ * {@code scenarios/fixed}.
+ */
+enum KnownFault {
+    STOPPED_POLLER((finding, run) -> is(finding, Kind.OUT_OF_ORDER, "keyed to polling")),
+    ROUTE_FOLLOWERS((finding, run) ->
+            is(finding, Kind.OUT_OF_ORDER, "go-keyed") || is(finding, Kind.OUT_OF_ORDER, "proxy-keyed")),
+    UNUSED_QUEUES(
+            (finding, run) -> finding.kind() == Kind.UNEVEN_QUEUES && ran(run, "broker add", "drain", "fence set")),
+    FINISHED_GROUP_DOWN((finding, run) ->
+            finding.kind() == Kind.DELIVERY_DELAYED && !finding.subject().endsWith("plain") && had(run, Verb.STOP)),
+    MISSED_SHRINK(
+            (finding, run) -> is(finding, Kind.LOST, "audit-archive") && ranInOutage(run, "topic update archive")),
+    FORGOTTEN_GROUP((finding, run) -> had(run, Verb.WIPE) && showsMissedChange(finding)),
+    BROKERS_BOOT_FIRST((finding, run) -> bootedWithoutNameServer(run)
+            && (finding.kind() == Kind.REVOKED_USER_ADMITTED || is(finding, Kind.DELETED_MESSAGE_DELIVERED, "timed"))),
+    CLOCK_AHEAD((finding, run) -> finding.kind() == Kind.DELETED_MESSAGE_DELIVERED && had(run, Verb.SKEW));
+
+    @SuppressWarnings("ImmutableEnumChecker") // The predicates have no state.
+    private final BiPredicate<Finding, Run.Result> symptom;
+
+    KnownFault(BiPredicate<Finding, Run.Result> symptom) {
+        this.symptom = symptom;
+    }
+
+    static Optional<KnownFault> explaining(Finding finding, Run.Result run) {
+        return Stream.of(values())
+                .filter(fault -> fault.symptom.test(finding, run))
+                .findFirst();
+    }
+
+    boolean showsIn(Run.Result run) {
+        return run.findings().stream().anyMatch(finding -> symptom.test(finding, run));
+    }
+
+    private static boolean is(Finding finding, Kind kind, String subject) {
+        return finding.kind() == kind && finding.subject().contains(subject);
+    }
+
+    private static boolean showsMissedChange(Finding finding) {
+        return finding.kind() == Kind.REVOKED_USER_ADMITTED
+                || finding.kind() == Kind.DELETED_MESSAGE_DELIVERED
+                || finding.kind() == Kind.IDLE_GROUP
+                || finding.kind() == Kind.UNEVEN_QUEUES
+                || is(finding, Kind.NOT_RECOVERED, "access")
+                || is(finding, Kind.NOT_RECOVERED, "drift")
+                || is(finding, Kind.NOT_RECOVERED, "quotas_differ");
+    }
+
+    private static boolean had(Run.Result run, Verb verb) {
+        return run.scenario().all(verb).findAny().isPresent();
+    }
+
+    private static boolean ran(Run.Result run, String... commands) {
+        return Stream.of(commands).flatMap(run.history()::commands).findAny().isPresent();
+    }
+
+    private static boolean ranInOutage(Run.Result run, String words) {
+        History history = run.history();
+        return history.commands(words)
+                .anyMatch(command -> history.hadOutage(command.start(), command.end(), outage -> outage.group != null));
+    }
+
+    private static boolean bootedWithoutNameServer(Run.Result run) {
+        History history = run.history();
+        return history.outages.stream()
+                .filter(broker -> broker.group != null && broker.kind != Verb.FREEZE)
+                .anyMatch(broker -> history.hadOutage(broker.end(), broker.end(), outage -> outage.group == null));
+    }
+
+    /** The name of its scenario. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

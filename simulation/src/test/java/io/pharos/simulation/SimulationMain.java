@@ -1,0 +1,114 @@
+package io.pharos.simulation;
+
+import io.pharos.simulation.run.Run;
+import io.pharos.simulation.scenario.Scenario;
+import io.pharos.suite.internal.Soak;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** The main class of the simulation's JVM. It prints a line for each result, which {@link SimulationTest} reads. */
+public final class SimulationMain {
+    static final String PASSED = "PASSED ";
+    static final String FAILED = "FAILED ";
+
+    private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
+    private static final int FIXED_SEEDS = 4;
+    private static final int ATTEMPTS = 8;
+
+    private final Search search = new Search(Duration.ofSeconds(Long.getLong("shrink", Soak.count(0, 120))));
+
+    private SimulationMain() {}
+
+    public static void main(String[] arguments) throws IOException {
+        Watchdog.start();
+        new SimulationMain().run();
+        // Some libraries have started real threads.
+        System.exit(0);
+    }
+
+    private void run() throws IOException {
+        String files = System.getProperty("scenario");
+        if (files != null) {
+            Stream.of(files.split(",", -1)).forEach(file -> report(file, () -> replay(Path.of(file))));
+        } else if (Soak.isRunning()) {
+            Duration time = Duration.ofMinutes(Long.getLong("minutes", 10));
+            for (long seed = Soak.seed(); search.realTime().compareTo(time) < 0; seed++) {
+                playSeed(seed);
+            }
+        } else if (Long.getLong("seed") != null) {
+            playSeed(Soak.seed());
+        } else {
+            runFixedTests();
+        }
+        search.summary().forEach(System.out::println);
+    }
+
+    private void runFixedTests() throws IOException {
+        SimulatorChecks.all()
+                .forEach((name, check) -> report(name, () -> {
+                    check.run();
+                    return true;
+                }));
+        for (KnownFault fault : KnownFault.values()) {
+            report("the known fault " + fault + " still shows", () -> stillShows(fault));
+        }
+        for (Path file : list(SCENARIOS.resolve("fixed"))) {
+            report("the scenario " + nameOf(file), () -> replay(file));
+        }
+        Soak.seeds(FIXED_SEEDS, 0).forEach(this::playSeed);
+    }
+
+    private void playSeed(long seed) {
+        report("seed " + seed, () -> search.playSeed(seed));
+    }
+
+    /** Some faults need a certain order of threads, so it tries a few. */
+    private boolean stillShows(KnownFault fault) throws IOException {
+        Scenario scenario = read(SCENARIOS.resolve("known").resolve(fault + ".txt"));
+        for (long seed = 1; seed <= ATTEMPTS; seed++) {
+            Run.Result result = search.play(scenario, seed);
+            if (fault.showsIn(result)) {
+                return search.judge(fault.toString(), result);
+            }
+        }
+        System.out.println("If the fault is fixed, delete it in KnownFault, and move its scenario to scenarios/fixed.");
+        return false;
+    }
+
+    /** A known fault fails such a scenario too, because it could hide the one that the scenario is about. */
+    private boolean replay(Path file) throws IOException {
+        Run.Result result = search.play(read(file), Soak.seed());
+        result.findings().forEach(System.out::println);
+        System.out.println("History: " + Search.save("replay-" + nameOf(file), result));
+        return result.findings().isEmpty();
+    }
+
+    private static Scenario read(Path file) throws IOException {
+        return Scenario.parse(Files.readString(file));
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.sorted().toList();
+        }
+    }
+
+    private static String nameOf(Path file) {
+        return file.getFileName().toString().replace(".txt", "");
+    }
+
+    private static void report(String name, Callable<Boolean> test) {
+        boolean hasPassed = false;
+        try {
+            hasPassed = test.call();
+        } catch (Exception | AssertionError failure) {
+            failure.printStackTrace(System.out);
+        }
+        System.out.println((hasPassed ? PASSED : FAILED) + name);
+    }
+}

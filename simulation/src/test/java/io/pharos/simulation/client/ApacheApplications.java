@@ -1,0 +1,112 @@
+package io.pharos.simulation.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.simulation.history.Send;
+import io.pharos.simulation.scenario.Names;
+import java.util.UUID;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.ClientConfig;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendCallback;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.Message;
+
+/** Applications with Apache RocketMQ's released Java client, which runs unchanged in the simulation. */
+final class ApacheApplications {
+    private ApacheApplications() {}
+
+    static void sendSynchronously(Client client) throws MQClientException {
+        DefaultMQProducer producer = producer(client);
+        client.sendWithoutKeys(Names.ORDERS, 1, send -> record(client, send, producer.send(message(send))));
+    }
+
+    static void sendAsynchronously(Client client) throws MQClientException {
+        DefaultMQProducer producer = producer(client);
+        client.sendWithoutKeys(
+                Names.ORDERS,
+                1,
+                send -> producer.send(message(send), new SendCallback() {
+                    @Override
+                    public void onSuccess(SendResult result) {
+                        record(client, send, result);
+                    }
+
+                    @Override
+                    public void onException(Throwable failure) {
+                        client.history.failed(send, failure);
+                    }
+                }));
+    }
+
+    static void sendOneWay(Client client) throws MQClientException {
+        DefaultMQProducer producer = producer(client);
+        client.sendWithoutKeys(Names.ORDERS, 1, send -> {
+            producer.sendOneway(message(send));
+            client.history.sent(send, null);
+        });
+    }
+
+    static void sendWithKeys(Client client) throws MQClientException {
+        DefaultMQProducer producer = producer(client);
+        client.sendWithKeys(
+                send -> record(client, send, producer.send(message(send), new SelectMessageQueueByHash(), send.key)));
+    }
+
+    static void listen(Client client) throws MQClientException {
+        DefaultMQPushConsumer consumer =
+                new DefaultMQPushConsumer(client.reading.group, signature(), new AllocateMessageQueueAveragely());
+        configure(client, consumer);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe(client.reading.topic, "*");
+        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+            messages.forEach(message -> client.process(new String(message.getBody(), UTF_8)));
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+        });
+        consumer.start();
+        client.keep(consumer::shutdown);
+    }
+
+    private static DefaultMQProducer producer(Client client) throws MQClientException {
+        DefaultMQProducer producer = new DefaultMQProducer(client.name, signature());
+        configure(client, producer);
+        producer.start();
+        client.keep(producer::shutdown);
+        return producer;
+    }
+
+    private static void configure(Client client, ClientConfig config) {
+        config.setNamesrvAddr(client.site.cluster.namesrvAddr());
+        config.setClientIP(client.site.applications.address().getHostAddress());
+        // Clients with one instance name share their threads and connections in a JVM.
+        config.setInstanceName(client.name + "-" + UUID.randomUUID() + "-" + System.nanoTime());
+    }
+
+    private static AclClientRPCHook signature() {
+        return new AclClientRPCHook(new SessionCredentials(Names.APPLICATION_USER, Names.APPLICATION_USER + "-secret"));
+    }
+
+    private static Message message(Send send) {
+        return new Message(send.topic, send.body().getBytes(UTF_8));
+    }
+
+    private static void record(Client client, Send send, SendResult result) {
+        if (result.getSendStatus() == SendStatus.SEND_OK) {
+            var queue = result.getMessageQueue();
+            client.history.sent(send, new MessageQueue(send.topic, queue.getBrokerName(), queue.getQueueId()));
+        } else {
+            client.history.failed(
+                    send, new IllegalStateException(result.getSendStatus().name()));
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.pharos.simulation.client;
+
+import io.pharos.client.PharosClient;
+import io.pharos.simulation.cluster.Site;
+import io.pharos.simulation.cluster.Time;
+import io.pharos.simulation.history.History;
+import io.pharos.simulation.history.Reading;
+import io.pharos.simulation.history.Send;
+import io.pharos.simulation.scenario.Names;
+import io.pharos.testcluster.Users;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Callable;
+
+/** One run of an application, in a process of its own. */
+final class Client {
+    /** So many keys, each with a message every few seconds, reach most queues. */
+    private static final int KEYS = 24;
+
+    final String name;
+    final Site site;
+    final History history;
+
+    /** Null for a producer. */
+    final Reading reading;
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private int loops;
+    private boolean isStopping;
+
+    /** Sends a message, and records its outcome unless it throws. */
+    interface Sender {
+        void send(Send send) throws Exception;
+    }
+
+    Client(String name, Site site, Reading reading) {
+        this.name = name;
+        this.site = site;
+        this.reading = reading;
+        history = site.history;
+    }
+
+    <T extends AutoCloseable> T keep(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    PharosClient connect() {
+        return keep(PharosClient.builder(site.cluster.namesrvAddr())
+                .credentials(Users.credential(Names.APPLICATION_USER))
+                .connect());
+    }
+
+    /** Runs a task on a thread of its own, with random pauses around the mean, until the application stops. */
+    void repeat(double meanPauseSeconds, Runnable task) {
+        loops++;
+        Time.spawn(() -> {
+            while (!isStopping) {
+                task.run();
+                Time.sleep(meanPauseSeconds / 2, meanPauseSeconds * 3 / 2);
+            }
+            loops--;
+        });
+    }
+
+    void sendWithoutKeys(String topic, double meanPauseSeconds, Sender sender) {
+        repeat(meanPauseSeconds, () -> attempt(history.beginSend(name, topic, null), sender));
+    }
+
+    /** Each key has a thread, which waits for one send before the next. */
+    void sendWithKeys(Sender sender) {
+        for (int i = 0; i < KEYS; i++) {
+            String key = name + "-" + i;
+            repeat(5, () -> attempt(history.beginSend(name, Names.ORDERS, key), sender));
+        }
+    }
+
+    void attempt(Send send, Sender sender) {
+        try {
+            sender.send(send);
+        } catch (Exception failure) {
+            history.failed(send, failure);
+        }
+    }
+
+    /** Takes a little time, so that queues are read side by side. */
+    void process(String body) {
+        Time.sleep(0.002, 0.04);
+        history.processed(reading, body);
+    }
+
+    Callable<Boolean> stopping() {
+        return () -> {
+            isStopping = true;
+            Time.await(120, () -> loops == 0);
+            for (AutoCloseable resource : resources) {
+                resource.close();
+            }
+            return true;
+        };
+    }
+}

@@ -1,0 +1,107 @@
+package io.pharos.simulation.history;
+
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.simulation.internal.runtime.Simulator;
+import io.pharos.simulation.scenario.Step.Verb;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** What applications and the operator have seen in one run, and what was done to the servers. The rules judge only this. */
+public final class History {
+    public final List<Send> sends = new ArrayList<>();
+    public final List<Reading> readings = new ArrayList<>();
+    public final List<Outage> outages = new ArrayList<>();
+    public final List<Command> commands = new ArrayList<>();
+    public final List<Admission> admissions = new ArrayList<>();
+    public final List<Rewind> rewinds = new ArrayList<>();
+
+    private final List<String> lines = new ArrayList<>();
+    private final long startNanos = Simulator.get().nanos();
+    private Consumer<String> auditListener = line -> {};
+
+    /** A broker has accepted a send that a user began after its revocation. */
+    public record Admission(Command revocation, String server, String group, double time) {}
+
+    /** A whole broker group has gone back to a snapshot. */
+    public record Rewind(String group, double snapshotTime, double time) {}
+
+    /** Seconds since the start of the run. */
+    public double now() {
+        return (Simulator.get().nanos() - startNanos) / 1e9;
+    }
+
+    public void note(String text) {
+        lines.add(String.format(Locale.ROOT, "%9.3f %s", now(), text.strip().replace("\n", "\n          ")));
+    }
+
+    /** Replaces the listener for the lines of all servers' audit logs. */
+    public void onAudit(Consumer<String> listener) {
+        auditListener = listener;
+    }
+
+    public void audited(String line) {
+        auditListener.accept(line);
+    }
+
+    /** The steps, the commands' output and the servers' logs, in the order of time. */
+    public List<String> lines() {
+        return lines;
+    }
+
+    public Send beginSend(String client, String topic, String key) {
+        Send send = new Send(sends.size(), now(), client, topic, key);
+        sends.add(send);
+        return send;
+    }
+
+    /** The queue is null for a one-way send. */
+    public void sent(Send send, MessageQueue queue) {
+        send.finish(now(), queue, null);
+    }
+
+    public void failed(Send send, Throwable cause) {
+        send.finish(now(), null, cause.toString().lines().findFirst().orElseThrow());
+    }
+
+    public Reading beginReading(String group, String topic, boolean isOrdered) {
+        List<Reading> earlier =
+                readings.stream().filter(reading -> reading.group.equals(group)).toList();
+        earlier.forEach(reading -> reading.endAt(now()));
+        Reading reading = new Reading(now(), group, topic, isOrdered, !earlier.isEmpty());
+        readings.add(reading);
+        return reading;
+    }
+
+    public Period beginPeriod() {
+        return new Period(now());
+    }
+
+    public void processed(Reading reading, String body) {
+        reading.processed.putIfAbsent(sends.get(Integer.parseInt(body)), now());
+    }
+
+    public Outage beginOutage(Verb kind, String server, String group) {
+        Outage outage = new Outage(now(), kind, server, group);
+        outages.add(outage);
+        return outage;
+    }
+
+    public Command beginCommand(String line) {
+        Command command = new Command(now(), line);
+        commands.add(command);
+        return command;
+    }
+
+    /** The commands that begin with these words. */
+    public Stream<Command> commands(String words) {
+        return commands.stream().filter(command -> command.is(words));
+    }
+
+    public boolean hadOutage(double from, double to, Predicate<Outage> kind) {
+        return outages.stream().anyMatch(outage -> outage.overlaps(from, to) && kind.test(outage));
+    }
+}

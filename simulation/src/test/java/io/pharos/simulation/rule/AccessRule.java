@@ -1,0 +1,85 @@
+package io.pharos.simulation.rule;
+
+import io.pharos.simulation.history.History;
+import io.pharos.simulation.history.History.Admission;
+import io.pharos.simulation.history.Outage;
+import io.pharos.simulation.history.Reading;
+import io.pharos.simulation.history.Send;
+import io.pharos.simulation.scenario.Step.Verb;
+import java.util.stream.Stream;
+
+/**
+ * No revoked user gets in, outside the limits in {@code docs/cluster/catalog.md}. Nor does the owner of a new topic read
+ * the messages of a deleted one with its name.
+ */
+public final class AccessRule {
+    /** Two comparisons of the catalog, and the connections that they need. */
+    private static final double CATCH_UP_SECONDS = 15;
+
+    /** A broker notices a freeze of 15 s, at its next tick. */
+    private static final double NOTICED_FREEZE_SECONDS = 18;
+
+    private final History history;
+    private final Conditions conditions;
+
+    public AccessRule(History history, Conditions conditions) {
+        this.history = history;
+        this.conditions = conditions;
+    }
+
+    public Stream<Finding> check() {
+        Stream<Finding> users = history.admissions.stream()
+                .filter(admission -> !isExcused(admission))
+                .map(admission -> Finding.of(
+                        Finding.Kind.REVOKED_USER_ADMITTED,
+                        "after " + lastFault(admission),
+                        "%s accepted a send at %.1f s, although '%s' had succeeded at %.1f s",
+                        admission.server(),
+                        admission.time(),
+                        admission.revocation().line,
+                        admission.revocation().end()));
+        return Stream.concat(users, history.readings.stream().flatMap(this::deletedMessages));
+    }
+
+    private boolean isExcused(Admission admission) {
+        double from = admission.time() - CATCH_UP_SECONDS;
+        return history.hadOutage(from, admission.time(), outage -> goesUnnoticed(outage, admission))
+                || conditions.isAloneWith(admission.group(), admission.revocation(), from, admission.time());
+    }
+
+    private static boolean goesUnnoticed(Outage outage, Admission admission) {
+        boolean isOwn = admission.group().equals(outage.group);
+        return switch (outage.kind) {
+            case CUT, SLOW -> true;
+            case ISOLATE -> isOwn;
+            case FREEZE -> isOwn && outage.end() - outage.start() < NOTICED_FREEZE_SECONDS;
+            default -> false;
+        };
+    }
+
+    private Verb lastFault(Admission admission) {
+        return history.outages.stream()
+                .filter(outage -> admission.group().equals(outage.group) && outage.start() < admission.time())
+                .reduce((first, second) -> second)
+                .map(outage -> outage.kind)
+                .orElse(Verb.RUN);
+    }
+
+    private Stream<Finding> deletedMessages(Reading reading) {
+        return reading.processed.keySet().stream()
+                .filter(send -> wasDeletedBefore(send, reading))
+                .map(send -> Finding.of(
+                        Finding.Kind.DELETED_MESSAGE_DELIVERED,
+                        send.id % 2 == 0 ? "ordinary" : "timed",
+                        "a new consumer group received %s",
+                        send));
+    }
+
+    private boolean wasDeletedBefore(Send send, Reading reading) {
+        return send.isAcknowledged()
+                && history.commands("topic delete " + send.topic)
+                        .anyMatch(deletion -> deletion.hasSucceeded()
+                                && send.end() < deletion.start()
+                                && deletion.end() < reading.start());
+    }
+}

@@ -1,0 +1,111 @@
+package io.pharos.simulation.rule;
+
+import io.pharos.simulation.history.Command;
+import io.pharos.simulation.history.History;
+import io.pharos.simulation.history.Outage;
+import io.pharos.simulation.scenario.Scenario;
+import io.pharos.simulation.scenario.Step;
+import io.pharos.simulation.scenario.Step.Verb;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What an operator can expect of the cluster at a time, from the faults and the commands alone. In doubt, it expects less. */
+public final class Conditions {
+    /** One route refresh of Apache's clients, and the time in which the servers notice a failure or a return. */
+    static final double SETTLING_SECONDS = 30 + 15;
+
+    private final History history;
+    private final List<Step> groups;
+    private final int nameServers;
+
+    public Conditions(Scenario scenario, History history) {
+        this.history = history;
+        groups = scenario.all(Verb.GROUP).toList();
+        nameServers = scenario.all(Verb.NAMESERVERS)
+                .mapToInt(step -> step.number(0))
+                .findFirst()
+                .orElse(1);
+    }
+
+    Stream<String> groups() {
+        return groups.stream().map(step -> step.word(0));
+    }
+
+    /** Whether no fault has begun or ended lately, each is an ordinary outage or a full disk, and most name servers run. */
+    boolean isSettled(double from, double to) {
+        double since = from - SETTLING_SECONDS;
+        List<Outage> recent = history.outages.stream()
+                .filter(outage -> outage.overlaps(since, to))
+                .toList();
+        return recent.stream()
+                        .allMatch(outage -> outage.start() < since
+                                && outage.end() > to
+                                && (outage.isTotal() || outage.kind == Verb.FILL))
+                && 2 * recent.stream().filter(outage -> outage.group == null).count() < nameServers;
+    }
+
+    /** Whether a group has started, and has no fault but the outage of one of three replicas. */
+    boolean serves(String group, double from, double to) {
+        List<Outage> own = history.outages.stream()
+                .filter(outage -> group.equals(outage.group) && outage.overlaps(from, to))
+                .toList();
+        return isMember(group, from)
+                && (own.isEmpty()
+                        || (isElected(group) && own.size() == 1 && own.get(0).isTotal()));
+    }
+
+    boolean isMember(String group, double time) {
+        return !has(group, "spare")
+                || history.commands("broker add " + group)
+                        .anyMatch(command -> command.hasSucceeded() && command.end() < time);
+    }
+
+    boolean isElected(String group) {
+        return has(group, "elected");
+    }
+
+    private boolean has(String group, String word) {
+        return groups.stream()
+                .anyMatch(step -> step.word(0).equals(group) && step.arguments().contains(word));
+    }
+
+    /** Whether some group serves and accepts writes. A restart stops the writes of one more. */
+    boolean acceptsSends(double from, double to) {
+        double since = from - SETTLING_SECONDS;
+        long writable = groups().filter(group -> serves(group, since, to) && !mayBeFenced(group, since, to))
+                .count();
+        return writable > (isInForce("restart", "restart", since, to) ? 1 : 0);
+    }
+
+    boolean mayBeFenced(String group, double from, double to) {
+        return mayBeDrained(group, from, to) || isInForce("fence set " + group, "fence lift " + group, from, to);
+    }
+
+    boolean mayBeDrained(String group, double from, double to) {
+        return isInForce("drain " + group, "undrain " + group, from, to);
+    }
+
+    /** Whether a command has begun, and the one that ends its effect has not succeeded before this period. */
+    private boolean isInForce(String beginning, String ending, double from, double to) {
+        return history.commands(beginning)
+                .filter(command -> command.mayHaveActed() && command.start() <= to)
+                .anyMatch(command -> history.commands(ending)
+                        .filter(Command::hasSucceeded)
+                        .noneMatch(end -> (end == command || end.start() >= command.end()) && end.end() < from));
+    }
+
+    /** Whether a broker group can reach neither a name server that knows of a change, nor another group. */
+    boolean isAloneWith(String group, Command change, double from, double to) {
+        long uninformed = history.outages.stream()
+                .filter(outage -> outage.group == null)
+                .filter(outage -> outage.overlaps(from, to)
+                        || outage.overlaps(change.start(), change.end())
+                        || (outage.kind == Verb.WIPE && outage.overlaps(change.start(), to)))
+                .map(outage -> outage.server)
+                .distinct()
+                .count();
+        return uninformed == nameServers
+                && groups().noneMatch(other ->
+                        !other.equals(group) && serves(other, from, to) && serves(other, change.start(), change.end()));
+    }
+}

@@ -1,0 +1,133 @@
+package io.pharos.simulation.run;
+
+import io.pharos.simulation.client.Applications;
+import io.pharos.simulation.cluster.Faults;
+import io.pharos.simulation.cluster.Operator;
+import io.pharos.simulation.cluster.Time;
+import io.pharos.simulation.history.Command;
+import io.pharos.simulation.history.History;
+import io.pharos.simulation.rule.BystanderRule;
+import io.pharos.simulation.rule.Finding;
+import io.pharos.simulation.rule.LossRule;
+import io.pharos.simulation.scenario.Names;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Ends a run as an operator would: heals everything, repeats what has failed, and follows the remedies of {@code doctor}. */
+final class Recovery {
+    private static final Pattern REMEDY = Pattern.compile("Remedy: [^'\n]*'pharos ([^']+)'");
+    private static final Pattern FINDING = Pattern.compile("(?m)^\\[(\\w+)] ");
+    private static final Pattern LAG = Pattern.compile("\"lag\":[1-9]");
+    private static final int SETTLING_SECONDS = 45;
+    private static final int REMEDY_ROUNDS = 6;
+
+    /** Longer than the latest timed message waits, on the slowest clock. */
+    private static final int DELIVERY_SECONDS = 300;
+
+    private final Faults faults;
+    private final Operator operator;
+    private final Applications applications;
+    private final History history;
+    private final List<Finding> findings = new ArrayList<>();
+
+    Recovery(History history, Faults faults, Operator operator, Applications applications) {
+        this.faults = faults;
+        this.operator = operator;
+        this.applications = applications;
+        this.history = history;
+    }
+
+    /** Returns what has not recovered. */
+    List<Finding> run() {
+        history.note("heal");
+        faults.repairAll();
+        applications.resumeConsumers();
+        Time.await(1_000, operator::isIdle);
+        if (history.hadOutage(history.now() - SETTLING_SECONDS, history.now(), any -> true)) {
+            Time.sleep(SETTLING_SECONDS);
+        }
+        boolean isFinished = operator.retry();
+        Time.sleep(10);
+        applications.stopProducers();
+        if (isFinished && history.sends.stream().anyMatch(send -> send.key != null)) {
+            checkShares();
+        }
+        followRemedies();
+        audit();
+        applications.stopAll();
+        return findings;
+    }
+
+    private void checkShares() {
+        applications.start(Applications.SAMPLE);
+        applications.stop(Applications.SAMPLE);
+        BystanderRule.checkShares(
+                        history.sends.stream()
+                                .filter(send -> send.client.equals(Applications.SAMPLE))
+                                .toList(),
+                        applications.writableQueues(Names.ORDERS))
+                .forEach(findings::add);
+    }
+
+    /** {@code doctor} also compares the groups' topics, consumer groups, users, quotas and settings. */
+    private void followRemedies() {
+        Command doctor = operator.run("doctor");
+        for (int round = 0; round < REMEDY_ROUNDS && !doctor.hasSucceeded(); round++) {
+            REMEDY.matcher(doctor.output)
+                    .results()
+                    .map(remedy -> remedy.group(1))
+                    .distinct()
+                    .forEach(this::follow);
+            Time.sleep(10 * (round + 1));
+            doctor = operator.run("doctor");
+        }
+        String report = doctor.output.toString();
+        if (!doctor.hasSucceeded()) {
+            String kind = FINDING.matcher(report)
+                    .results()
+                    .map(finding -> finding.group(1))
+                    .findFirst()
+                    .orElse("doctor");
+            findings.add(new Finding(Finding.Kind.NOT_RECOVERED, kind, report.strip()));
+        }
+    }
+
+    private void follow(String remedy) {
+        if (operator.run(remedy).output.indexOf("--yes") >= 0) {
+            operator.run(remedy + " --yes");
+        }
+    }
+
+    /** New groups read each topic from its start, and all groups finish. */
+    private void audit() {
+        history.sends.stream()
+                .map(send -> send.topic)
+                .distinct()
+                .toList()
+                .forEach(topic -> applications.start("audit-" + topic));
+        LossRule loss = new LossRule(history);
+        for (int waited = 0;
+                waited < DELIVERY_SECONDS
+                        && (waited == 0 || loss.check().findAny().isPresent());
+                waited += 10) {
+            Time.sleep(10);
+        }
+        if (loss.check().findAny().isEmpty()) {
+            checkLag();
+        }
+    }
+
+    private void checkLag() {
+        for (int waited = 0; waited < DELIVERY_SECONDS; waited += 10) {
+            if (!LAG.matcher(operator.run("group list -o json").output).find()) {
+                return;
+            }
+            Time.sleep(10);
+        }
+        findings.add(new Finding(
+                Finding.Kind.NOT_RECOVERED,
+                "lag",
+                operator.run("group list").output.toString()));
+    }
+}

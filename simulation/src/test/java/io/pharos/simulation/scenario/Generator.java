@@ -1,0 +1,302 @@
+package io.pharos.simulation.scenario;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+
+/**
+ * Makes a scenario from a seed. It has one subject and only some of the clients, which makes it short and each of its
+ * combinations likelier. Its episodes put a failure after a change, inside one, or around several.
+ */
+public final class Generator {
+    private static final List<String> ORDERED_CONSUMERS = List.of("keys", "orderly", "polling");
+    private static final String RESTART = "restart --wait 3m";
+
+    /** A frozen broker counts as down once its registration has expired. */
+    private static final int EXPIRY_SECONDS = 125;
+
+    private final SplittableRandom random;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<String> groups = new ArrayList<>(List.of("a", "b"));
+    private final List<String> elected = new ArrayList<>();
+    private final List<String> consumers = new ArrayList<>();
+    private final List<String> reversals = new ArrayList<>();
+    private final boolean isAboutOrder;
+    private int nameServers;
+    private int queues = 4;
+    private int revoked;
+
+    private Generator(long seed) {
+        random = new SplittableRandom(seed);
+        isAboutOrder = random.nextBoolean();
+    }
+
+    public static Scenario generate(long seed) {
+        Generator generator = new Generator(seed);
+        generator.cluster();
+        generator.clients();
+        for (int episodes = generator.between(2, 4); episodes > 0; episodes--) {
+            generator.episode();
+        }
+        return new Scenario(List.copyOf(generator.steps));
+    }
+
+    private void cluster() {
+        nameServers = chance(isAboutOrder ? 60 : 40) ? 3 : 1;
+        add("nameservers %d", nameServers);
+        boolean hasElections = chance(12);
+        for (String group : List.of("a", "b", "c")) {
+            if (hasElections && chance(70)) {
+                elected.add(group);
+            }
+            add(
+                    "group %s %s %s",
+                    group, elected.contains(group) ? "elected" : "single", group.equals("c") ? "spare" : "");
+            if (chance(50)) {
+                add("skew %s %d", group, between(-400, 400));
+            }
+        }
+    }
+
+    private void clients() {
+        if (isAboutOrder) {
+            consumers.add(chance(15) ? "polling" : oneOf(List.of("keys", "orderly")));
+            ORDERED_CONSUMERS.stream()
+                    .filter(name -> !consumers.contains(name) && chance(20))
+                    .forEach(consumers::add);
+            consumers.forEach(name -> add("start %s", name));
+            add("start keyed");
+            startSome(15, "apache-keyed", "go-keyed", "proxy-keyed");
+            if (chance(45)) {
+                add("start %s", oneOf(List.of("plain", "apache-plain")));
+                startSome(50, "keyless", "apache-sync", "apache-async", "apache-oneway");
+            }
+        } else {
+            add("run topic update archive --queues 16 --broker %s", oneOf(groups));
+            add("start archive");
+            add("start scratch");
+            add("start probe");
+            startSome(30, "keyless", "plain");
+        }
+        pause(15, 40);
+    }
+
+    private void startSome(int percent, String... clients) {
+        for (String client : clients) {
+            if (chance(percent)) {
+                add("start %s", client);
+            }
+        }
+    }
+
+    private void episode() {
+        int kind = random.nextInt(100);
+        if (kind < (isAboutOrder ? 35 : 10)) {
+            outageAfterChange();
+        } else if (kind < (isAboutOrder ? 60 : 25)) {
+            mishapInChange();
+        } else if (kind < (isAboutOrder ? 67 : 90)) {
+            changesInOutage();
+        } else if (isAboutOrder && kind < 93) {
+            backlog();
+        } else {
+            add("spawn %s", change());
+            run(change());
+            pause(5, 45);
+        }
+        if (chance(20)) {
+            run("doctor");
+        }
+    }
+
+    private void outageAfterChange() {
+        boolean isQuiet = isAboutOrder && chance(50);
+        if (isQuiet) {
+            add("stop keyed");
+        }
+        run(change());
+        pause(isQuiet ? 50 : 0, 80);
+        int seconds = between(isQuiet ? 110 : 20, 150);
+        add("%s", outage(seconds));
+        if (isQuiet) {
+            add("start keyed");
+        }
+        pause(seconds / 2, seconds);
+        if (chance(30)) {
+            run("doctor");
+        }
+        pause(seconds / 2, seconds / 2 + 20);
+    }
+
+    private void mishapInChange() {
+        String command = change();
+        String moment = moment(command);
+        boolean isInterrupted = chance(command.endsWith(RESTART) ? 80 : 50);
+        add("at %s %s", moment, isInterrupted ? "interrupt" : outage(between(3, 60)));
+        run(command);
+        // A restart has many steps, so it is worth interrupting again.
+        for (int again = isInterrupted && command.endsWith(RESTART) ? 3 : 0; again > 0; again--) {
+            add("at %s interrupt", moment(command));
+            add("retry");
+        }
+        pause(0, 70);
+        if (chance(80)) {
+            add("retry");
+        }
+        pause(5, 45);
+    }
+
+    /** Most requests of a long command only poll, so most mishaps follow one that has changed something. */
+    private String moment(String command) {
+        if (command.endsWith(RESTART)) {
+            return chance(70) ? between(1, 10) + " fence" : between(1, 4) + " slots";
+        }
+        if (isAboutOrder && chance(50)) {
+            return between(1, 3) + " slots";
+        }
+        return between(3, isAboutOrder ? 120 : 25) + " request";
+    }
+
+    private void changesInOutage() {
+        int seconds = between(60, 120);
+        String group = oneOf(groups);
+        int kind = random.nextInt(100);
+        if (kind < 25) {
+            add("freeze %s %d", group, EXPIRY_SECONDS + seconds);
+            add("wait %d", EXPIRY_SECONDS);
+        } else {
+            add("%s", kind < 80 ? "kill " + group + " " + seconds : outage(seconds));
+        }
+        pause(1, 20);
+        if (chance(nameServers == 1 && elected.isEmpty() ? 25 : 10)) {
+            add("wipe %s %d", nameServer(), between(1, 5));
+            pause(8, 15);
+        }
+        for (int changes = between(1, 3); changes > 0; changes--) {
+            run(change());
+            pause(0, 5);
+        }
+        if (chance(20)) {
+            add("powercut %d", between(5, 30));
+        } else if (chance(45)) {
+            // The group returns while those that have the changes are down.
+            groups.stream()
+                    .filter(other -> !other.equals(group))
+                    .forEach(other -> add("kill %s %d", other, seconds + 20));
+        }
+        pause(seconds, seconds + 20);
+    }
+
+    /** Only a consumer that lags can take a key's messages in the wrong order. */
+    private void backlog() {
+        String consumer = oneOf(consumers);
+        boolean isReplay = chance(50);
+        if (!isReplay) {
+            add("stop %s", consumer);
+            pause(10, 30);
+        }
+        for (int changes = between(1, 2); changes > 0; changes--) {
+            run(change());
+            pause(15, 60);
+        }
+        add("%s %s", isReplay ? "replay" : "start", consumer);
+        if (chance(50)) {
+            add("%s %s %d", oneOf(List.of("freeze", "slow", "isolate")), oneOf(groups), between(5, 30));
+        }
+        pause(20, 60);
+    }
+
+    private String outage(int seconds) {
+        if (chance(15)) {
+            return oneOf(List.of("kill", "freeze", "isolate")) + " " + nameServer() + " " + seconds;
+        }
+        String group = oneOf(groups);
+        String target = elected.contains(group) ? group + oneOf(List.of("", "-master", "-master", "-2")) : group;
+        String verb = oneOf(List.of(
+                "kill", "kill", "kill", "kill", "kill", "freeze", "freeze", "fill", "isolate", "cut", "slow", "reset",
+                "copy", "restore"));
+        if (verb.equals("restore")) {
+            add("snapshot %s", target);
+            pause(5, 30);
+        }
+        String other = chance(50) ? nameServer() : oneOf(groups);
+        return verb + " " + target + " " + seconds + (verb.equals("cut") ? " " + other : "");
+    }
+
+    private String nameServer() {
+        return "nameserver" + between(1, nameServers);
+    }
+
+    /** Several commands are separated by semicolons. */
+    private String change() {
+        if (!reversals.isEmpty() && chance(65)) {
+            return reversals.remove(0);
+        }
+        if (!groups.contains("c") && chance(isAboutOrder ? 20 : 5)) {
+            groups.add("c");
+            return "broker add c --yes";
+        }
+        return isAboutOrder ? moveOfKeys() : changeOfCatalog();
+    }
+
+    private String moveOfKeys() {
+        int kind = random.nextInt(100);
+        String group = oneOf(groups);
+        if (kind < 30 && reversals.isEmpty()) {
+            reversals.add("undrain " + group + " --yes");
+            return "drain " + group + " --yes --deadline 3m";
+        } else if (kind < 40 && reversals.isEmpty()) {
+            reversals.add("fence lift " + group);
+            return "fence set " + group + " --yes";
+        } else if (kind < 65 && nameServers == 3 && reversals.isEmpty()) {
+            return (chance(85) ? "topic rebalance orders --yes;" : "") + RESTART;
+        } else if (kind < 75 && !elected.isEmpty()) {
+            return "broker elect " + oneOf(elected) + " --yes";
+        }
+        queues += between(1, 4);
+        return "topic update orders --queues " + queues;
+    }
+
+    private String changeOfCatalog() {
+        int kind = random.nextInt(100);
+        if (kind < 45) {
+            String user = Names.REVOCABLE_USERS.get(revoked++ % Names.REVOCABLE_USERS.size());
+            return oneOf(List.of("user delete %s --yes", "user update %s --disable", "acl revoke %s Topic:probe"))
+                    .formatted(user);
+        } else if (kind < 72) {
+            return "topic delete scratch --yes;topic create scratch --queues 2";
+        } else if (kind < 90) {
+            return "topic update archive --queues " + between(9, 14);
+        }
+        return oneOf(List.of(
+                "acl grant " + oneOf(Names.REVOCABLE_USERS) + " Get Topic:orders",
+                "group create audit" + between(1, 3),
+                "quota set --topic archive --messages-in 100000",
+                "config set fileReservedTime=" + between(48, 96) + " --yes"));
+    }
+
+    private void run(String commands) {
+        add("run %s", commands);
+    }
+
+    private void pause(int minSeconds, int maxSeconds) {
+        add("wait %d", between(minSeconds, maxSeconds));
+    }
+
+    private void add(String format, Object... arguments) {
+        steps.add(Step.parse(String.format(Locale.ROOT, format, arguments)));
+    }
+
+    private int between(int min, int max) {
+        return random.nextInt(min, max + 1);
+    }
+
+    private boolean chance(int percent) {
+        return random.nextInt(100) < percent;
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,25 @@
+package io.pharos.simulation.scenario;
+
+import java.util.List;
+
+/** The topics and users that every scenario starts with. */
+public final class Names {
+    /** Has ordering keys, and the messages of bystanders. */
+    public static final String ORDERS = "orders";
+
+    /** Nobody reads it before the end, so all its messages are a backlog. */
+    public static final String ARCHIVE = "archive";
+
+    /** Is deleted and created again. Some of its messages are timed. */
+    public static final String SCRATCH = "scratch";
+
+    /** Revoked users try to send to it. */
+    public static final String PROBE = "probe";
+
+    /** The user of all applications, which no command changes. */
+    public static final String APPLICATION_USER = "shop";
+
+    public static final List<String> REVOCABLE_USERS = List.of("temp1", "temp2", "temp3");
+
+    private Names() {}
+}

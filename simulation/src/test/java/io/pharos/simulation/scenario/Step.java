@@ -1,0 +1,90 @@
+package io.pharos.simulation.scenario;
+
+import java.util.List;
+import java.util.Locale;
+
+/** One line of a scenario: a verb and its arguments, separated by spaces. */
+public record Step(Verb verb, List<String> arguments) {
+    /** A target is a server such as {@code nameserver2} or {@code a-1}, a whole group such as {@code a}, or {@code a-master}. */
+    public enum Verb {
+        /** {@code nameservers COUNT}. */
+        NAMESERVERS,
+        /** {@code group NAME single|elected [spare]}. A spare group starts before {@code broker add} names it. */
+        GROUP,
+        /** {@code skew TARGET SECONDS}: how far the wall clock is ahead, from the start. */
+        SKEW,
+        /** {@code start CLIENT}. */
+        START,
+        /** {@code stop CLIENT}. */
+        STOP,
+        /** {@code replay CLIENT}: stops a consumer, resets its group to the oldest message, and starts it. */
+        REPLAY,
+        /** {@code wait SECONDS}. */
+        WAIT,
+        /** {@code run COMMAND}: runs a command of {@code pharos} to its end. */
+        RUN,
+        /** {@code spawn COMMAND}: the same beside the following steps. */
+        SPAWN,
+        /**
+         * {@code at COUNT EVENT STEP}: takes a step inside the next command. The event is {@code request}, or the first word
+         * of a line in the servers' audit log, such as {@code fence} or {@code slots}.
+         */
+        AT,
+        /** {@code interrupt}: kills the running commands. */
+        INTERRUPT,
+        /** {@code retry}: repeats the commands that were interrupted or have failed. */
+        RETRY,
+        /** {@code kill TARGET SECONDS}: starts the servers again after that time. The scenario goes on meanwhile. */
+        KILL,
+        /** {@code freeze TARGET SECONDS}. */
+        FREEZE,
+        /** {@code fill TARGET SECONDS}: fills the disks. */
+        FILL,
+        /** {@code isolate TARGET SECONDS}: cuts the machines off from all others. */
+        ISOLATE,
+        /** {@code cut TARGET SECONDS OTHER}: cuts only the links between two targets. */
+        CUT,
+        /** {@code slow TARGET SECONDS}: delays packets by up to two seconds. */
+        SLOW,
+        /** {@code reset TARGET SECONDS}: resets all connections, once. */
+        RESET,
+        /** {@code wipe TARGET SECONDS}: as {@code kill}, but the servers return with empty directories. */
+        WIPE,
+        /** {@code snapshot TARGET}: copies the directories. */
+        SNAPSHOT,
+        /** {@code restore TARGET SECONDS}: as {@code kill}, but the servers return with their last snapshots. */
+        RESTORE,
+        /** {@code copy TARGET SECONDS}: runs a copy of a broker's directory and settings on another machine. */
+        COPY,
+        /** {@code powercut SECONDS}: kills all servers, and starts the name servers so much later than the brokers. */
+        POWERCUT;
+
+        /** Whether it describes the cluster, and so applies before the first step. */
+        public boolean isSetup() {
+            return this == NAMESERVERS || this == GROUP || this == SKEW;
+        }
+    }
+
+    public static Step parse(String line) {
+        List<String> words = List.of(line.strip().split(" +", -1));
+        return new Step(Verb.valueOf(words.get(0).toUpperCase(Locale.ROOT)), words.subList(1, words.size()));
+    }
+
+    public String word(int index) {
+        return arguments.get(index);
+    }
+
+    public int number(int index) {
+        return Integer.parseInt(word(index));
+    }
+
+    /** The arguments from this one on. */
+    public String rest(int index) {
+        return String.join(" ", arguments.subList(index, arguments.size()));
+    }
+
+    @Override
+    public String toString() {
+        return (verb.name().toLowerCase(Locale.ROOT) + " " + rest(0)).strip();
+    }
+}
