@@ -19,6 +19,8 @@ enum KnownFault {
     STOPPED_POLLER((finding, run) -> is(finding, Kind.OUT_OF_ORDER, "keyed to polling")),
     ROUTE_FOLLOWERS((finding, run) ->
             is(finding, Kind.OUT_OF_ORDER, "go-keyed") || is(finding, Kind.OUT_OF_ORDER, "proxy-keyed")),
+    MOVE_DURING_REPLAY((finding, run) ->
+            is(finding, Kind.OUT_OF_ORDER, "in a replay") && ran(run, "undrain") && movedAfterReset(run)),
     UNUSED_QUEUES(
             (finding, run) -> finding.kind() == Kind.UNEVEN_QUEUES && ran(run, "broker add", "drain", "fence set")),
     FINISHED_GROUP_DOWN((finding, run) ->
@@ -29,6 +31,8 @@ enum KnownFault {
     BROKERS_BOOT_FIRST((finding, run) -> bootedWithoutNameServer(run)
             && (finding.kind() == Kind.REVOKED_USER_ADMITTED || is(finding, Kind.DELETED_MESSAGE_DELIVERED, "timed"))),
     CLOCK_AHEAD((finding, run) -> finding.kind() == Kind.DELETED_MESSAGE_DELIVERED && had(run, Verb.SKEW));
+
+    private static final int REPLAY_SECONDS = 60;
 
     @SuppressWarnings("ImmutableEnumChecker") // The predicates have no state.
     private final BiPredicate<Finding, Run.Result> symptom;
@@ -73,6 +77,14 @@ enum KnownFault {
         History history = run.history();
         return history.commands(words)
                 .anyMatch(command -> history.hadOutage(command.start(), command.end(), outage -> outage.group != null));
+    }
+
+    private static boolean movedAfterReset(Run.Result run) {
+        History history = run.history();
+        return history.commands("group reset")
+                .anyMatch(reset -> Stream.of("topic update", "topic rebalance", "fence set", "restart")
+                        .flatMap(history::commands)
+                        .anyMatch(move -> move.overlaps(reset.start(), reset.end() + REPLAY_SECONDS)));
     }
 
     private static boolean bootedWithoutNameServer(Run.Result run) {
