@@ -58,6 +58,7 @@ enum KnownFault {
     private static boolean showsMissedChange(Finding finding) {
         return finding.kind() == Kind.REVOKED_USER_ADMITTED
                 || finding.kind() == Kind.DELETED_MESSAGE_DELIVERED
+                || finding.kind() == Kind.OUT_OF_ORDER
                 || finding.kind() == Kind.IDLE_GROUP
                 || finding.kind() == Kind.UNEVEN_QUEUES
                 || is(finding, Kind.NOT_RECOVERED, "access")

@@ -130,7 +130,7 @@ public final class Generator {
     }
 
     private void mishapInChange() {
-        String command = change();
+        String command = canRestart() && chance(50) ? restart() : change();
         String moment = moment(command);
         boolean isInterrupted = chance(command.endsWith(RESTART) ? 80 : 50);
         add("at %s %s", moment, isInterrupted ? "interrupt" : outage(between(3, 60)));
@@ -191,18 +191,24 @@ public final class Generator {
     /** Only a consumer that lags can take a key's messages in the wrong order. */
     private void backlog() {
         String consumer = oneOf(consumers);
-        boolean isReplay = chance(50);
+        String group = oneOf(groups);
+        boolean isReplay = chance(60);
         if (!isReplay) {
             add("stop %s", consumer);
             pause(10, 30);
         }
-        for (int changes = between(1, 2); changes > 0; changes--) {
+        if (isReplay && reversals.isEmpty() && chance(70)) {
+            // There and back again.
+            run(drain(group));
+            pause(5, 20);
+            run(reversals.remove(0));
+        } else {
             run(change());
-            pause(15, 60);
         }
+        pause(15, 60);
         add("%s %s", isReplay ? "replay" : "start", consumer);
-        if (chance(50)) {
-            add("%s %s %d", oneOf(List.of("freeze", "slow", "isolate")), oneOf(groups), between(5, 30));
+        if (chance(70)) {
+            add("%s %s %d", oneOf(List.of("freeze", "freeze", "slow", "isolate")), group, between(10, 30));
         }
         pause(20, 60);
     }
@@ -244,18 +250,31 @@ public final class Generator {
         int kind = random.nextInt(100);
         String group = oneOf(groups);
         if (kind < 30 && reversals.isEmpty()) {
-            reversals.add("undrain " + group + " --yes");
-            return "drain " + group + " --yes --deadline 3m";
+            return drain(group);
         } else if (kind < 40 && reversals.isEmpty()) {
             reversals.add("fence lift " + group);
             return "fence set " + group + " --yes";
-        } else if (kind < 65 && nameServers == 3 && reversals.isEmpty()) {
-            return (chance(85) ? "topic rebalance orders --yes;" : "") + RESTART;
-        } else if (kind < 75 && !elected.isEmpty()) {
+        } else if (kind < 50 && canRestart()) {
+            return restart();
+        } else if (kind < 65 && !elected.isEmpty()) {
             return "broker elect " + oneOf(elected) + " --yes";
         }
         queues += between(1, 4);
         return "topic update orders --queues " + queues;
+    }
+
+    private String drain(String group) {
+        reversals.add("undrain " + group + " --yes");
+        return "drain " + group + " --yes --deadline 3m";
+    }
+
+    private boolean canRestart() {
+        return isAboutOrder && nameServers == 3 && reversals.isEmpty();
+    }
+
+    /** A restart moves keys in order only if some topic has had slots. */
+    private String restart() {
+        return (chance(85) ? "topic rebalance orders --yes;" : "") + RESTART;
     }
 
     private String changeOfCatalog() {
