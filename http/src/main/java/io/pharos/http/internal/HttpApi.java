@@ -120,6 +120,9 @@ final class HttpApi {
     void checkSize(Operation operation, long bytes) {
         if (operation == Operation.SEND) {
             MessageBuilder.checkBodySize(bytes, core.config().get(BrokerKeys.MAX_MESSAGE_SIZE));
+        } else if (operation == Operation.OPENAPI && bytes > 0) {
+            // Anybody may send this request.
+            throw ProblemCode.TOO_LARGE.because(operation.path() + " takes no body");
         } else if (bytes > MAX_JSON_BYTES) {
             throw ProblemCode.TOO_LARGE.because("the body has more than " + MAX_JSON_BYTES + " bytes");
         }

@@ -111,6 +111,19 @@ class HttpAccessTest {
     }
 
     @Test
+    void guessesAreThrottledOnAConnectionThatHasCarriedTheRightSecret() {
+        addUser("guessed", AclAction.PUB);
+        ApiClient broker = brokers.get(1);
+        broker.as("guessed", SECRET).send("guessed", "x").ok();
+
+        await().pollInterval(Duration.ofMillis(1))
+                .untilAsserted(() ->
+                        broker.as("guessed", "wrong").send("guessed", "x").refused(TOO_MANY_REQUESTS, "too often"));
+        await().untilAsserted(
+                        () -> broker.as("guessed", SECRET).send("guessed", "x").ok());
+    }
+
+    @Test
     void onlyAUserWithItsSecretIsServed() {
         addUser("owner", AclAction.PUB, AclAction.SUB);
         for (ApiClient broker : brokers) {

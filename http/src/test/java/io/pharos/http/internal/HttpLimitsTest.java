@@ -176,6 +176,10 @@ class HttpLimitsTest {
                 ProblemCode.TOO_LARGE,
                 "8388608");
         assertProblem(
+                RawClient.exchange(port, post("/v1/openapi.json", "x").replace("POST", "GET")),
+                ProblemCode.TOO_LARGE,
+                "takes no body");
+        assertProblem(
                 RawClient.exchange(port, post(SEND, "x", "X-Long: " + "x".repeat(40_000))),
                 ProblemCode.HEADERS_TOO_LARGE,
                 "32768");

@@ -2,6 +2,7 @@ package io.pharos.broker.access.internal;
 
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.refusal.RefusalCause;
 import io.pharos.remoting.Connection;
@@ -27,6 +28,10 @@ record Denial(Cause cause, String user, @Nullable Need need, String reason) {
     }
 
     RequestFailed toRefusal(Connection connection) {
+        if (cause == Cause.THROTTLED && LoginThrottle.isStateless(connection)) {
+            // Its secret may be right, so it must be able to retry.
+            return new RequestFailed(ResponseCode.SYSTEM_BUSY, reason);
+        }
         Need lacked = need;
         if (cause != Cause.UNAUTHORIZED || lacked == null) {
             return RefusalCause.UNAUTHENTICATED.refusal(reason);

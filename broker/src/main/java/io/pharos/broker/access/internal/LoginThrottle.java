@@ -6,6 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.internal.TokenBucket;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.remoting.Connection;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,14 @@ final class LoginThrottle {
     }
 
     void succeeded(Connection connection, Credential secret) {
-        proved.put(connection.peer(), secret);
+        if (!isStateless(connection)) {
+            proved.put(connection.peer(), secret);
+        }
+    }
+
+    /** Such a client proves nothing for later requests, because a balancer gives its connection or its port to others. */
+    static boolean isStateless(Connection connection) {
+        return connection instanceof VerifiedConnection verified && verified.isStateless();
     }
 
     boolean isBlocked(Connection connection, String user) {

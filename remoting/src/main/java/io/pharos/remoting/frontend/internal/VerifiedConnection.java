@@ -32,6 +32,11 @@ public interface VerifiedConnection extends Connection {
         return isOpen();
     }
 
+    /** Whether the client keeps no connection between its calls, so that the broker cannot notice its crash. */
+    default boolean isStateless() {
+        return false;
+    }
+
     /** The same client without the state of this request, for work that outlives it. */
     default VerifiedConnection detached() {
         return this;

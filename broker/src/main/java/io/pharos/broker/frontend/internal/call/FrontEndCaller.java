@@ -28,7 +28,7 @@ public abstract class FrontEndCaller implements VerifiedConnection {
     /** The thread of its connection. */
     public abstract Executor eventLoop();
 
-    /** Whether the client keeps no connection between its calls, so that the broker cannot notice its crash. */
+    @Override
     public abstract boolean isStateless();
 
     @Override
