@@ -71,6 +71,8 @@ class HttpLimitsTest {
 
     @AfterEach
     void nothingIsLeft() {
+        // Until the broker has seen the test's connections close, their buffers leave no room for a receive.
+        await().untilAsserted(() -> assertThat(usedBytes()).isZero());
         assertThat(api.receive("checker", "T", "").messages())
                 .as("stored by a refused request")
                 .isEmpty();

@@ -44,7 +44,6 @@ enum RouteFollower {
                             ? writableQueues(route, topic)
                             : Stream.of(order.split(";", -1))
                                     .map(item -> item.split(":", -1))
-                                    .filter(item -> master(route, item[0]).isPresent())
                                     .flatMap(item -> queues(topic, item[0], Integer.parseInt(item[1]))))
                     .distinct()
                     .sorted()

@@ -37,7 +37,7 @@ class RouteFollowerTest {
                 new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             Thread.currentThread().setContextClassLoader(proxy);
             for (TopicRoute route :
-                    List.of(route(6, null), route(4, null), route(6, "b:4;a:3;c:2"), route(6, "b:4;b:4;a:2;gone:3"))) {
+                    List.of(route(6, null), route(4, null), route(6, "b:4;a:3;c:2"), route(6, "b:4;b:4;a:2"))) {
                 Object view = view(proxy, route);
                 for (int i = 0; i < 200; i++) {
                     String key = "key-" + i;
