@@ -66,7 +66,7 @@ public final class Network {
         retransmit();
     }
 
-    /** Forgets the faults and the traffic of an earlier run. */
+    /** Removes all listeners, connections and link faults. */
     public void clear() {
         listeners.clear();
         connections.clear();
