@@ -30,7 +30,7 @@ enum ProblemCode {
     UNSUPPORTED(422, "Use another topic or group, or a client of the gRPC or remoting protocol."),
     TOO_MANY_REQUESTS(429, "Wait for the time in Retry-After, and try again."),
     HEADERS_TOO_LARGE(431, "Send fewer or shorter headers. A batch takes the properties in its body."),
-    INTERNAL_ERROR(500, "Read the broker's log, and run 'pharos doctor'."),
+    INTERNAL_ERROR(500, "Read the log of the broker, and run 'pharos doctor'."),
     UNAVAILABLE(503, "Wait for the time in Retry-After, and try again. If that lasts, run 'pharos doctor'.");
 
     private final int status;
