@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /** An application that changes from pull to pop and back under load, with both versions running for a while each time. */
 final class RollingDeploy {
     private static final int KEYS = 12;
+    private static final int PULLING_MEMBER = 0;
+    private static final int POPPING_MEMBER = 2;
     private static final int MESSAGES_PER_PHASE = 100;
     private static final Duration SEND_INTERVAL = Duration.ofMillis(20);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -40,13 +42,21 @@ final class RollingDeploy {
 
     /** How one version of the application consumes. Without a library, it uses Pharos's client. */
     record Version(@Nullable Library library, Way way) {
+        /**
+         * Whether it can close its connections before it acknowledges a message that it has processed. Source:
+         * {@code DefaultMQPushConsumerImpl.shutdown}, which does not wait for its {@code consumeMessagePopService}.
+         */
+        boolean losesLastAcks() {
+            return library != null && way.hasRequestMode();
+        }
+
         @Override
         public String toString() {
             return (library == null ? "PHAROS" : library) + " " + way;
         }
     }
 
-    private record Call(long nanos, int number) {}
+    private record Call(int member, long nanos, int number) {}
 
     /** {@code late} counts the calls that have followed one for a later message of their key, if both versions promise order. */
     record Outcome(String deploy, int repeated, int late) {}
@@ -59,8 +69,8 @@ final class RollingDeploy {
         this.client = client;
     }
 
-    synchronized void processed(long nanos, int number) {
-        calls.add(new Call(nanos, number));
+    synchronized void processed(int member, long nanos, int number) {
+        calls.add(new Call(member, nanos, number));
     }
 
     /** Fails if the messages stop flowing in any phase. */
@@ -70,16 +80,16 @@ final class RollingDeploy {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> hosts.operator().run("route", name).equals("a/2 b/2"));
-        Runnable stopOld = start(pulling, 0);
+        Runnable stopOld = start(pulling, PULLING_MEMBER);
         CompletableFuture<Integer> sending = BatchRun.inBackground(this::send);
         try {
             awaitFlow("before the deploy");
             hosts.operator().run("createGroup", name, popping.way);
-            Runnable stopNew = start(popping, 2);
+            Runnable stopNew = start(popping, POPPING_MEMBER);
             awaitFlow("during the deploy");
             stopOld.run();
             awaitFlow("after the deploy");
-            Runnable stopRestored = start(pulling, 0);
+            Runnable stopRestored = start(pulling, PULLING_MEMBER);
             awaitFlow("during the rollback");
             stopNew.run();
             awaitFlow("after the rollback");
@@ -100,7 +110,7 @@ final class RollingDeploy {
         }
         ConsumerBuilder builder = client.consumer(name).subscribe(name).startFrom(StartPosition.EARLIEST);
         MessageListener listener = message ->
-                processed(System.nanoTime(), Integer.parseInt(message.text().split(" ", -1)[0]));
+                processed(member, System.nanoTime(), Integer.parseInt(message.text().split(" ", -1)[0]));
         PushConsumer consumer = switch (version.way) {
             case ORDERLY -> builder.listenInOrder(listener);
             case PUSH -> builder.listen(listener);
@@ -138,16 +148,32 @@ final class RollingDeploy {
     }
 
     private synchronized Outcome outcome() {
-        Set<Integer> seen = new HashSet<>();
+        Set<Integer> finished = new HashSet<>();
         Map<Integer, Integer> latest = new HashMap<>();
+        int repeated = 0;
         int late = 0;
         calls.sort((first, second) -> Long.signum(first.nanos - second.nanos));
+        Set<Call> unacknowledged = mayBeUnacknowledged();
         for (Call call : calls) {
-            seen.add(call.number);
+            repeated += finished.contains(call.number) ? 1 : 0;
+            if (!unacknowledged.contains(call)) {
+                finished.add(call.number);
+            }
             late += latest.merge(call.number % KEYS, call.number, Math::max) > call.number ? 1 : 0;
         }
         boolean promisesOrder = pulling.way.isOrdered() && popping.way.isOrdered();
-        return new Outcome(toString(), calls.size() - seen.size(), promisesOrder ? late : 0);
+        return new Outcome(toString(), repeated, promisesOrder ? late : 0);
+    }
+
+    /** A key's next message proves that the previous one was acknowledged, so only a consumer's last call of each key is in doubt. */
+    private Set<Call> mayBeUnacknowledged() {
+        Map<Integer, Call> lastOfKey = new HashMap<>();
+        if (popping.losesLastAcks()) {
+            calls.stream()
+                    .filter(call -> call.member == POPPING_MEMBER)
+                    .forEach(call -> lastOfKey.put(call.number % KEYS, call));
+        }
+        return Set.copyOf(lastOfKey.values());
     }
 
     @Override
