@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.Report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -36,12 +37,8 @@ final class HttpChecks {
                 closed.add(address);
             } else if (config.containsKey(PORT_KEY)) {
                 serving.add(address);
-                if (refusesRemoteUsers(config)) {
-                    findings.add(new Finding(
-                            Finding.Check.ACCESS,
-                            address,
-                            "refuses all HTTP clients on other hosts, because they need a user, and their secret needs TLS",
-                            "set tls.server.mode=permissive and a certificate, and restart it"));
+                if (hasRemoteUsers(config)) {
+                    examineTls(address, config).ifPresent(findings::add);
                 }
             }
         });
@@ -55,11 +52,28 @@ final class HttpChecks {
         return findings;
     }
 
-    private static boolean refusesRemoteUsers(Map<String, String> config) {
+    private static Optional<Finding> examineTls(String address, Map<String, String> config) {
+        if ("disabled".equals(config.get("tls.server.mode"))) {
+            return Optional.of(new Finding(
+                    Finding.Check.ACCESS,
+                    address,
+                    "refuses all HTTP clients on other hosts, because they need a user, and their secret needs TLS",
+                    "set tls.server.mode=permissive and a certificate, and restart it"));
+        }
+        // A broker does not report a key whose value is empty.
+        return config.containsKey("tls.server.certPath")
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        Finding.Check.ACCESS,
+                        address,
+                        "has no certificate that HTTP clients on other hosts can verify, and their secret needs TLS",
+                        "set tls.server.certPath and tls.server.keyPath, and restart it"));
+    }
+
+    private static boolean hasRemoteUsers(Map<String, String> config) {
         return Stream.of("authenticationEnabled", "aclEnable", "clientSigned")
                         .map(config::get)
                         .anyMatch("true"::equals)
-                && "disabled".equals(config.get("tls.server.mode"))
                 && !config.getOrDefault("bindAddress", "").matches("localhost|127\\.[\\d.]+|::1");
     }
 }

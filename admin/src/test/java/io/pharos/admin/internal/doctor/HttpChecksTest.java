@@ -2,6 +2,7 @@ package io.pharos.admin.internal.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,8 @@ class HttpChecksTest {
                 "true",
                 "tls.server.mode",
                 tlsMode,
+                "tls.server.certPath",
+                "/etc/pharos/server.pem",
                 "bindAddress",
                 bindAddress);
     }
@@ -39,5 +42,19 @@ class HttpChecksTest {
                 .containsExactly(Finding.Check.ACCESS);
         assertThat(HttpChecks.examine("a", Map.of("one", config(8082, "disabled", "127.0.0.1"))))
                 .isEmpty();
+    }
+
+    @Test
+    void usersWithoutACertificateAreReportedBeyondLoopback() {
+        Map<String, String> config = new HashMap<>(config(8082, "permissive", "0.0.0.0"));
+        assertThat(HttpChecks.examine("a", Map.of("one", config))).isEmpty();
+
+        config.remove("tls.server.certPath");
+        assertThat(HttpChecks.examine("a", Map.of("one", config)))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.remedy()).startsWith("set tls.server.certPath"));
+
+        config.put("bindAddress", "127.0.0.1");
+        assertThat(HttpChecks.examine("a", Map.of("one", config))).isEmpty();
     }
 }
