@@ -49,6 +49,9 @@ final class Consuming {
         if (memory.room() <= 0) {
             throw RequestMemory.exhausted();
         }
+        if (request.waitSeconds > 0) {
+            memory.requireLongPoll();
+        }
         TopicReceives.Options options = new TopicReceives.Options(
                 "",
                 null,

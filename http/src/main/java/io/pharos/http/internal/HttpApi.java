@@ -54,7 +54,7 @@ final class HttpApi {
         this.isOnLoopback = isOnLoopback;
         problems = new Problems(core.clock());
         Brokers brokers = new Brokers(core, "HTTP", true);
-        BrokerEndpoints endpoints = new BrokerEndpoints(core, brokers);
+        BrokerEndpoints endpoints = BrokerEndpoints.reportingRefusals(core, brokers);
         producing = new Producing(core, brokers, endpoints, problems);
         receives = new TopicReceives(core, new ReadableBrokers(core, brokers, endpoints), heapBytes);
         consuming = new Consuming(core, brokers, receives, problems, inflating);

@@ -13,6 +13,7 @@ import io.pharos.broker.frontend.internal.send.Placement;
 import io.pharos.broker.frontend.internal.send.SendResult;
 import io.pharos.broker.frontend.internal.send.SendTargets;
 import io.pharos.broker.frontend.internal.send.TopicSends;
+import io.pharos.broker.frontend.internal.send.WholeBatches;
 import io.pharos.broker.send.internal.UniqueKeys;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -28,7 +29,7 @@ final class Producing {
     private final Brokers brokers;
     private final BrokerEndpoints endpoints;
     private final Problems problems;
-    private final TopicSends sends;
+    private final WholeBatches sends;
     private final UniqueKeys ids;
 
     /** A message without a key stays on the broker that has received it, if that can store it. */
@@ -54,7 +55,8 @@ final class Producing {
         this.brokers = brokers;
         this.endpoints = endpoints;
         this.problems = problems;
-        sends = new TopicSends(core, brokers, new SendTargets(core, brokers, endpoints, new JavaClientPlacement()));
+        SendTargets targets = new SendTargets(core, brokers, endpoints, new JavaClientPlacement());
+        sends = new WholeBatches(core, brokers, new TopicSends(core, brokers, targets));
         // Brokers in containers may have the same process id, and need not have an IPv4 address.
         byte[] source = new byte[Integer.BYTES];
         new SecureRandom().nextBytes(source);

@@ -18,22 +18,32 @@ final class RequestMemory {
     static final class Hosts {
         private final CallBudget budget;
         private final Map<String, Long> heldBytes = new ConcurrentHashMap<>();
+        private final Map<String, Long> openRequests = new ConcurrentHashMap<>();
 
         Hosts(CallBudget budget) {
             this.budget = budget;
         }
 
         private boolean add(String host, long bytes) {
-            Long own = heldBytes.merge(host, bytes, (held, added) -> held + added == 0 ? null : held + added);
-            return budget.add(bytes, own == null ? 0 : own);
+            return budget.add(bytes, count(heldBytes, host, bytes));
+        }
+
+        private void addRequests(String host, int requests) {
+            long unusedTotal = count(openRequests, host, requests);
+            boolean unused = budget.add((long) requests * CallBudget.BYTES_PER_CALL, 0);
+        }
+
+        private static long count(Map<String, Long> counts, String host, long change) {
+            Long total = counts.merge(host, change, (held, added) -> held + added == 0 ? null : held + added);
+            return total == null ? 0 : total;
         }
     }
 
-    /** The fixed cost of a request is not its host's, so that one load balancer can have thousands of receives waiting. */
+    /** The fixed cost of a request limits only its host's long polls, so that a load balancer with thousands of them can still send. */
     RequestMemory(Hosts hosts, String peerAddress) {
         this.hosts = hosts;
         host = peerAddress.substring(0, Math.max(0, peerAddress.lastIndexOf(':')));
-        boolean unused = hosts.budget.add(CallBudget.BYTES_PER_CALL, 0);
+        hosts.addRequests(host, 1);
     }
 
     /** Counts bytes in any case. Returns whether they fit. */
@@ -49,6 +59,15 @@ final class RequestMemory {
     void require(long bytes) {
         if (!add(bytes)) {
             throw exhausted();
+        }
+    }
+
+    /** Throws a {@link Problem} if a further long poll of its host would leave too little to other clients. */
+    void requireLongPoll() {
+        long open = hosts.openRequests.getOrDefault(host, 0L);
+        if (!hosts.budget.allowsLongPoll(open)) {
+            throw ProblemCode.TOO_MANY_REQUESTS.because("this client address has " + open
+                    + " open requests; let fewer receives wait, add brokers, or raise PHAROS_HEAP");
         }
     }
 
@@ -71,7 +90,7 @@ final class RequestMemory {
         releaseBuffers();
         if (!released) {
             released = true;
-            boolean unused = hosts.budget.add(-CallBudget.BYTES_PER_CALL, 0);
+            hosts.addRequests(host, -1);
         }
     }
 }

@@ -190,6 +190,32 @@ class HttpAccessTest {
     }
 
     @Test
+    void brokerGroupThatRefusesTheForwardingBrokerIsReported(@TempDir Path directory) throws Exception {
+        try (TestCluster closed = TestCluster.local(directory)
+                .master("a")
+                .master("b", "clientAllow=192.0.2.1")
+                .start()) {
+            BrokerCore core = closed.broker("a-1").server().core();
+            Request create =
+                    new CreateTopic(new TopicConfig("T", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()), "TBW102", null);
+            closed.brokers()
+                    .forEach(node -> core.cluster()
+                            .call(node.address(), create, Duration.ofMinutes(1))
+                            .join());
+            await().until(() -> core.cluster()
+                    .route("T")
+                    .join()
+                    .filter(route -> route.queues().size() == 2)
+                    .isPresent());
+            ApiClient a = ApiClient.open(closed.broker("a-1"));
+            a.send("T", "local").ok();
+
+            assertThat(a.receive("g", "T", "").texts()).containsExactly("local");
+            a.receive("g", "T", "").refused(ProblemCode.FORBIDDEN, "clientAllow");
+        }
+    }
+
+    @Test
     void portServesTlsAndAUserUnderAnyHostName() throws Exception {
         addUser("remote", AclAction.PUB);
         Socket socket = TestCertificate.trustingFactory(certificate)

@@ -30,11 +30,17 @@ import io.pharos.client.message.Compression;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.http.internal.ApiClient.Reply;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.grpc.ReconnectGrpcClients;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.internal.trace.TraceRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
@@ -49,6 +55,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -545,6 +552,58 @@ class HttpApiTest {
         assertThat(b.receive("per-queue", "rules", ALL).messages()).isEmpty();
         b.ack("per-queue", "rules", head.receipts()).ok();
         assertThat(b.receive("per-queue", "rules", ALL).texts()).containsExactlyInAnyOrder("x2", "y1");
+    }
+
+    @Test
+    void groupThatOnlyAnotherBrokerHasKeepsItsRules() {
+        topicOnB("remote");
+        remoting("b-1", groupOf("{'groupName':'remote-ordered','consumeMessageOrderly':true}"));
+        remoting("b-1", groupOf("{'groupName':'remote-all','attributes':{'+pop.broadcast':'true'}}"));
+        a.batch("remote", "{'text':'1'}", "{'text':'2'}").ok();
+
+        Reply head = a.receive("remote-ordered", "remote", "");
+        assertThat(a.receive("remote-ordered", "remote", ALL).messages()).isEmpty();
+        a.ack("remote-ordered", "remote", head.receipts()).ok();
+        assertThat(a.receive("remote-ordered", "remote", WAIT).messages()).hasSize(1);
+        a.receive("remote-all", "remote", "").refused(ProblemCode.INVALID_REQUEST, "broadcasts");
+    }
+
+    private static Request groupOf(String json) {
+        return new CreateGroup(GroupConfig.decode(UTF_8.encode(json.replace('\'', '"'))));
+    }
+
+    @Test
+    void batchAboveTheQuotaIsRefusedWhole() {
+        topicOnB("metered");
+        Request quota = new SetQuota(new Quota(QuotaSubject.topic("metered"), Map.of(Limit.BYTES_IN, 1_000L)));
+        List.of("a-1", "b-1").forEach(broker -> remoting(broker, quota));
+        String message = "{'text':'" + "x".repeat(1_000) + "'}";
+
+        for (ApiClient broker : List.of(a, b)) {
+            broker.batch("metered", Collections.nCopies(10, message).toArray(String[]::new))
+                    .refused(INVALID_MESSAGE, "send batches of at most 3000 bytes")
+                    .storedNothing();
+        }
+        // Its debt lasts for minutes.
+        b.send("metered", "x".repeat(400_000)).ok();
+        for (ApiClient broker : List.of(a, b)) {
+            broker.batch("metered", message, message)
+                    .refused(ProblemCode.TOO_MANY_REQUESTS, "quota")
+                    .storedNothing();
+        }
+        assertThat(b.receive("metered", "metered", ALL).messages()).hasSize(1);
+    }
+
+    @Test
+    void batchThatHasBegunWaitsForItsQuota() {
+        topicOnB("begun");
+        remoting("b-1", new SetQuota(new Quota(QuotaSubject.topic("begun"), Map.of(Limit.MESSAGES_IN, 50L))));
+
+        // Only b knows the quota, and it accepts 150 of them at once.
+        a.batch("begun", Collections.nCopies(200, "{'text':'x'}").toArray(String[]::new))
+                .ok();
+
+        assertThat(b.receive("begun", "begun", 200)).hasSize(200);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.pharos.http.internal;
 import static io.pharos.http.internal.RawClient.head;
 import static io.pharos.http.internal.RawClient.post;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -319,6 +320,27 @@ class HttpLimitsTest {
                 client.close();
             }
         }
+    }
+
+    @Test
+    void longPollsOfOneHostLeaveAsManyToOthers() {
+        CallBudget budget =
+                new CallBudget(new MemoryBudget(256 << 20), node.server().core().config());
+        RequestMemory.Hosts hosts = new RequestMemory.Hosts(budget);
+        List<RequestMemory> polls = new ArrayList<>();
+
+        assertThatThrownBy(() -> IntStream.range(0, 20_000).forEach(port -> {
+                    polls.add(new RequestMemory(hosts, "192.0.2.1:" + port));
+                    polls.get(port).requireLongPoll();
+                }))
+                .hasMessageContaining("open requests");
+
+        assertThat(polls).hasSizeBetween(5_000, 8_000);
+        assertThat(budget.room(0)).as("for a gRPC receive").isGreaterThan(8 << 20);
+        assertThat(polls.get(0).add(MAX_BODY_BYTES)).as("its own send").isTrue();
+        new RequestMemory(hosts, "192.0.2.2:1").requireLongPoll();
+        polls.forEach(RequestMemory::release);
+        new RequestMemory(hosts, "192.0.2.1:1").requireLongPoll();
     }
 
     @Test

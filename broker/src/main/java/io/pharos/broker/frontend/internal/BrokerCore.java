@@ -76,6 +76,8 @@ public interface BrokerCore {
 
     MemoryBudget memory();
 
+    BatchQuota batchQuota();
+
     TraceWriter traces();
 
     EnteringClients enteringClients();

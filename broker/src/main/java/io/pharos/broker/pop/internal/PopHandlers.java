@@ -99,14 +99,16 @@ public final class PopHandlers {
         }
     }
 
-    private CompletionStage<Reply> pop(PopMessage request, Exchange exchange) {
+    private CompletionStage<Reply> pop(PopMessage sent, Exchange exchange) {
+        Holder.Kind kind = kindOf(sent, exchange);
+        PopMessage request =
+                kind == Holder.Kind.STATELESS ? StatelessPops.adapt(sent, service.settingsOf(sent.group())) : sent;
         BooleanSupplier allowed = watchRights(exchange, request.group(), request.topic());
         int bulkMessages = BulkPop.maxMessagesOf(exchange.command().ext());
         boolean isBulk = bulkMessages > 0;
         int wanted =
                 isBulk ? bulkMessages : NamedPop.batchSizeOf(exchange.command().ext());
         int granted = wanted > 0 && service.isRateLimited(exchange.credential(), request.topic()) ? 0 : wanted;
-        Holder.Kind kind = kindOf(request, exchange);
         KeyRuns runs = isBulk ? KeyRuns.of(exchange.command().ext()) : runsOf(kind, exchange);
         Holder consumer = new Holder(PopConsumers.idOf(exchange), kind, runs, exchange.connection());
         CompletableFuture<Popped> result =
@@ -313,7 +315,10 @@ public final class PopHandlers {
                 .toExt()));
     }
 
-    private CompletionStage<Reply> awaitMessages(PopNotification request, Exchange exchange) {
+    private CompletionStage<Reply> awaitMessages(PopNotification sent, Exchange exchange) {
+        PopNotification request = NamedPop.isStateless(exchange.command().ext())
+                ? StatelessPops.adapt(sent, service.settingsOf(sent.group()))
+                : sent;
         try {
             return service.awaitMessages(
                             request,

@@ -12,6 +12,7 @@ import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PollingInfo;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopNotification;
@@ -362,6 +363,11 @@ public final class PopService implements MasterService {
     private void finishPulled(GroupQueue key, long committed) {
         CompletableFuture<Void> unused =
                 CompletableFuture.completedFuture(key).thenCompose(queue -> finish(queue, 0, committed));
+    }
+
+    @Nullable
+    GroupConfig settingsOf(String group) {
+        return context.rules().settingsOf(group);
     }
 
     int maxRetries(String group) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps sends within the rates of their user and topic. A send waits before it is stored, so a rejection stores nothing.
@@ -143,6 +144,29 @@ public final class SendThrottle {
         }
     }
 
+    /** See {@link io.pharos.broker.frontend.internal.BatchQuota}. */
+    public void checkSends(@Nullable String user, String topic, int messages, long bytes, boolean isHere) {
+        List<Usage> usages = messages > 1 ? shared.usages().of(user, topic) : List.of();
+        for (Usage usage : usages) {
+            checkBatch(usage, Limit.MESSAGES_IN, messages);
+            checkBatch(usage, Limit.BYTES_IN, bytes);
+        }
+        for (Usage usage : isHere ? usages : List.<Usage>of()) {
+            checkWait(usage, Limit.MESSAGES_IN, messages);
+            checkWait(usage, Limit.BYTES_IN, bytes);
+        }
+    }
+
+    private void checkWait(Usage usage, Limit limit, long amount) {
+        TokenBucket rate = usage.rate(limit);
+        long nanos = rate == null
+                ? 0
+                : rate.debtNanos(shared.clock().monotonicNanos()) + TimeUnit.SECONDS.toNanos(amount) / rate.perSecond();
+        if (nanos > shared.maxDelayNanos().getAsLong()) {
+            throw rejection(usage, limit, "the batch would wait " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms");
+        }
+    }
+
     /** One user or topic may use half of the capacity. Its first send fits whatever its size. */
     private boolean hasRoom(AtomicLong share, long weight) {
         return delayedBytes.get() < capacityBytes && (share.get() == 0 || share.get() + weight <= capacityBytes / 2);
@@ -189,9 +213,13 @@ public final class SendThrottle {
         if (exchange.connection() instanceof PausableConnection connection) {
             connection.rejected();
         }
-        shared.stats().rejected(debt.usage(), debt.limit());
+        return rejection(debt.usage(), debt.limit(), cause);
+    }
+
+    private RequestFailed rejection(Usage usage, Limit limit, String cause) {
+        shared.stats().rejected(usage, limit);
         return new RequestFailed(
                 ResponseCode.SYSTEM_BUSY,
-                debt.usage().exceeded(debt.limit()) + ", and " + cause + "; send more slowly, or raise the quota");
+                usage.exceeded(limit) + ", and " + cause + "; send more slowly, or raise the quota");
     }
 }

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,18 +47,29 @@ public final class BrokerEndpoints {
 
     private record Key(String address, String topic) {}
 
-    private record Peer(GetGrpcEndpoint.Answer endpoint, TopicTraits topic) {}
+    private record Peer(GetGrpcEndpoint.Answer endpoint, TopicTraits topic, boolean hasRefused) {}
 
-    /** Knows no broker yet. */
+    /** Excludes a broker that refuses this one, as one of Apache RocketMQ with access control does. gRPC routes do not list it. */
     public BrokerEndpoints(BrokerCore core, Brokers brokers) {
+        this(core, brokers, peer -> true);
+    }
+
+    /** For clients that have no routes. A broker that refuses this one stays in use, so that they get its refusal. */
+    public static BrokerEndpoints reportingRefusals(BrokerCore core, Brokers brokers) {
+        return new BrokerEndpoints(core, brokers, peer -> !peer.hasRefused);
+    }
+
+    private BrokerEndpoints(BrokerCore core, Brokers brokers, Predicate<Peer> mayExclude) {
         this.core = core;
         this.brokers = brokers;
         noise = new LogLimiter(core.clock(), "brokers without " + brokers.protocol(), Duration.ofMinutes(5), 5);
         endpoints = cache().expireAfterWrite(LIFETIME).buildAsync();
         excluded = cache().refreshAfterWrite(LIFETIME)
                 .expireAfterAccess(MAX_IDLE_TIME)
-                .buildAsync((key, executor) ->
-                        lookUp(key).thenApply(answer -> answer.isPresent() && !isUsable(answer.get())));
+                .buildAsync((key, executor) -> query(key)
+                        .thenApply(answer -> answer.filter(mayExclude)
+                                .filter(peer -> !isUsable(peer.endpoint))
+                                .isPresent()));
     }
 
     private Caffeine<Object, Object> cache() {
@@ -148,7 +160,9 @@ public final class BrokerEndpoints {
         }
         return Optional.ofNullable(response).map(received -> {
             GetGrpcEndpoint.Answer endpoint = answer.orElseThrow();
-            return new Peer(endpoint, TopicTraits.from(key.topic, endpoint.messageType(), received.ext()));
+            boolean hasRefused = received.code() != ResponseCode.SUCCESS
+                    && received.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+            return new Peer(endpoint, TopicTraits.from(key.topic, endpoint.messageType(), received.ext()), hasRefused);
         });
     }
 }

@@ -33,6 +33,15 @@ public final class CallBudget {
     /** How many more bytes a receive should queue for a client that holds {@code own}. It is zero well before {@link #add} fails. */
     public long room(long own) {
         long free = pool.capacityBytes() - pool.usedBytes();
-        return Math.min((free - 2 * own) / 2, free - pool.capacityBytes() / PART_RESERVED_FOR_SHORT_CALLS);
+        return Math.min((free - 2 * own) / 2, freeForReceives(free));
+    }
+
+    /** Whether a client with so many open calls leaves at least as many receives to all others. */
+    public boolean allowsLongPoll(long openCalls) {
+        return openCalls * BYTES_PER_CALL <= freeForReceives(pool.capacityBytes() - pool.usedBytes());
+    }
+
+    private long freeForReceives(long free) {
+        return free - pool.capacityBytes() / PART_RESERVED_FOR_SHORT_CALLS;
     }
 }

@@ -13,10 +13,12 @@ import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.frontend.internal.BatchQuota;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.EnteringClients;
 import io.pharos.broker.frontend.internal.RenewLease;
@@ -88,6 +90,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private final CompletableFuture<RemotingServer> server;
     private final @Nullable Gate clientGate;
     private final NameServers nameServers;
+    private final ExtensionPoint<BatchQuota> batchQuota = new ExtensionPoint<>(BatchQuota.class);
     private volatile int grpcPort;
     private volatile CompletableFuture<?> grpcServing = CompletableFuture.completedFuture(null);
     private volatile Runnable stopGrpc = () -> {};
@@ -157,6 +160,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                     entering.reconnect(request.endpoint());
                     return Reply.OK;
                 }));
+        broker.extensionPoint(batchQuota);
         broker.onStop(StopStage.DISCONNECT, report -> {
             stopHttp.run();
             stopGrpc.run();
@@ -278,6 +282,11 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     @Override
     public MemoryBudget memory() {
         return memory;
+    }
+
+    @Override
+    public BatchQuota batchQuota() {
+        return batchQuota.orElse((user, topic, messages, bytes, isHere) -> {});
     }
 
     @Override

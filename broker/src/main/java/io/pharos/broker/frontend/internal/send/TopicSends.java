@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of a call, each on the broker group that its {@link SendTargets} choose. Thread-safe. */
@@ -44,6 +45,12 @@ public final class TopicSends {
      * @param messages at least one, and all of one topic
      */
     public CompletableFuture<List<SendResult>> send(List<PreparedMessage> messages, FrontEndCaller caller) {
+        return send(messages, caller, queues -> {});
+    }
+
+    /** {@code check} gets the queue of each message if there are several, and may throw before any is sent. */
+    CompletableFuture<List<SendResult>> send(
+            List<PreparedMessage> messages, FrontEndCaller caller, Consumer<List<MessageQueue>> check) {
         String topic = messages.get(0).topic();
         boolean hasKeys = false;
         for (PreparedMessage message : messages) {
@@ -52,7 +59,7 @@ public final class TopicSends {
         return targets.candidates(topic, core.topic(topic), hasKeys)
                 .thenCompose(candidates -> messages.size() == 1
                         ? sendOne(messages.get(0), caller, candidates).thenApply(List::of)
-                        : sendAll(messages, caller, candidates));
+                        : sendAll(messages, caller, candidates, check));
     }
 
     /** The usual call, which needs no chain of futures. */
@@ -65,7 +72,10 @@ public final class TopicSends {
     }
 
     private CompletableFuture<List<SendResult>> sendAll(
-            List<PreparedMessage> messages, FrontEndCaller caller, SendTargets.Candidates candidates) {
+            List<PreparedMessage> messages,
+            FrontEndCaller caller,
+            SendTargets.Candidates candidates,
+            Consumer<List<MessageQueue>> check) {
         List<MessageQueue> queues = messages.stream()
                 .map(message -> {
                     String key = message.orderingKey();
@@ -74,6 +84,7 @@ public final class TopicSends {
                             : targets.ofKey(key, message, candidates).queue();
                 })
                 .toList();
+        check.accept(queues);
         List<CompletableFuture<SendResult>> results = new ArrayList<>(messages.size());
         Map<String, CompletableFuture<SendResult>> lastOfKey = new HashMap<>();
         for (int i = 0; i < messages.size(); i++) {

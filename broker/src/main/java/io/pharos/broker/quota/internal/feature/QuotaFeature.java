@@ -10,6 +10,7 @@ import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.frontend.internal.BatchQuota;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.memory.internal.MemoryPool;
@@ -135,6 +136,7 @@ public final class QuotaFeature implements Feature {
                         broker.pool(Pool.ADMIN));
         broker.stage(Stage.QUOTA, this::step);
         broker.extend(ReadLimits.class, groupReads);
+        broker.extend(BatchQuota.class, sends::checkSends);
         broker.onConfigure(this::configure);
         broker.metrics(metrics -> {
             shared.stats().register(metrics.server());
