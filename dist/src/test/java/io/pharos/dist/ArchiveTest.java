@@ -233,7 +233,9 @@ class ArchiveTest {
     private Command startContainerCommand(String array) throws Exception {
         // This host has neither the container's name nor its free ports.
         String arrays = installation.value("Dockerfile", "ENTRYPOINT ")
-                + array.replace("brokerIP1=pharos", "brokerIP1=localhost").replace("=9877", "=" + TestPorts.reserve());
+                + array.replace("brokerIP1=pharos", "brokerIP1=localhost")
+                        .replace("=9877", "=" + TestPorts.reserve())
+                        .replace("=8082", "=" + TestPorts.reserve());
         return installation
                 .start(arrays.replaceAll("[\\[\\]\",]", "") + " --port " + nameServerPort + " --broker-port "
                         + brokerPort)

@@ -109,8 +109,8 @@ final class RollingDeploy {
             return () -> host.run("stop", name, member);
         }
         ConsumerBuilder builder = client.consumer(name).subscribe(name).startFrom(StartPosition.EARLIEST);
-        MessageListener listener = message ->
-                processed(member, System.nanoTime(), Integer.parseInt(message.text().split(" ", -1)[0]));
+        MessageListener listener = message -> processed(
+                member, System.nanoTime(), Integer.parseInt(message.text().split(" ", -1)[0]));
         PushConsumer consumer = switch (version.way) {
             case ORDERLY -> builder.listenInOrder(listener);
             case PUSH -> builder.listen(listener);

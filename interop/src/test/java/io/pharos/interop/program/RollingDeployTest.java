@@ -39,7 +39,8 @@ class RollingDeployTest {
 
     private void delivered(List<String> words) {
         deploys.get(Integer.parseInt(words.get(0).substring(1)))
-                .processed(Integer.parseInt(words.get(1)), Long.parseLong(words.get(2)), Integer.parseInt(words.get(3)));
+                .processed(
+                        Integer.parseInt(words.get(1)), Long.parseLong(words.get(2)), Integer.parseInt(words.get(3)));
     }
 
     @Test
