@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * its consumer reports a failure                         becomes a dead letter
  * a polling consumer lets it expire, and still runs      becomes a dead letter
  * its consumer gives it back, or its group is paused     is delivered as usual
- * its consumer is lost, or a push consumer says nothing  is a suspect, and is delivered alone
+ * its consumer is lost, or a listener says nothing       is a suspect, and is delivered alone
  * the same, for the second time alone                    becomes a dead letter
  * </pre>
  *
@@ -148,12 +148,18 @@ public final class Attempts {
         return change.suspend() || paused.contains(change.delivery().group());
     }
 
-    /** Precedes a change that is not free. Unless a front end renews the message, that is how a push consumer reports a failure. */
+    /** Precedes a change that is not free. Unless it renews the message, that is how a listener reports a failure. */
     void changing(Key key, long popTime, long invisibleMillis, boolean isRenewal) {
         LastAttempt last = find(key, popTime);
         if (last != null) {
             last.visibleAt = clock.wallMillis() + invisibleMillis;
-            if (!isRenewal && last.holder.kind() == Holder.Kind.PUSH) {
+            boolean reportsFailure = switch (last.holder.kind()) {
+                case PUSH -> !isRenewal;
+                // Pharos's listener renews a message for the invisible time of its pop.
+                case LISTENER, ISOLATED -> invisibleMillis != last.invisibleMillis;
+                case POLLING, FORWARDED, STATELESS -> false;
+            };
+            if (reportsFailure) {
                 last.hasFailed = true;
                 loneRuns.end(key, last.holder);
             }
@@ -191,10 +197,11 @@ public final class Attempts {
     private boolean isOwnFailure(LastAttempt last) {
         return last.loneRuns >= LONE_RUNS
                 || switch (last.holder.kind()) {
-                    case PUSH -> last.hasFailed;
+                    case PUSH, LISTENER -> last.hasFailed;
+                    case ISOLATED -> last.hasFailed || !last.holder.isConnected();
                     case POLLING -> last.holder.isConnected();
                     case FORWARDED -> hasPoppedWithin(last.holder, last.invisibleMillis / 2);
-                    case STATELESS, ISOLATED -> true;
+                    case STATELESS -> true;
                 };
     }
 

@@ -26,7 +26,9 @@ public record Holder(String id, Kind kind, KeyRuns runs, Connection connection) 
         FORWARDED,
         /** A client of the HTTP API, whose connections say nothing about it. Any end is a failure. */
         STATELESS,
-        /** Pharos's listener, which has waited for its other calls before this pop. Any end is a failure. */
+        /** Pharos's listener. It renews its messages and reports each failure, so its silence means that it is frozen or lost. */
+        LISTENER,
+        /** The same, after it has waited for its other calls. Its loss is a failure too. */
         ISOLATED
     }
 

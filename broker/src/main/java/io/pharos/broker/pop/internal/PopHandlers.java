@@ -137,8 +137,11 @@ public final class PopHandlers {
     private Holder.Kind kindOf(PopMessage request, Exchange exchange) {
         ExtFields header = exchange.command().ext();
         int bulkMessages = BulkPop.maxMessagesOf(header);
+        if (bulkMessages == 1 && request.queueId() >= 0) {
+            return Holder.Kind.ISOLATED;
+        }
         if (bulkMessages > 0) {
-            return bulkMessages == 1 && request.queueId() >= 0 ? Holder.Kind.ISOLATED : Holder.Kind.POLLING;
+            return BulkPop.sparesLastAttemptsOf(header) ? Holder.Kind.LISTENER : Holder.Kind.POLLING;
         }
         if (NamedPop.isStateless(header)) {
             return Holder.Kind.STATELESS;

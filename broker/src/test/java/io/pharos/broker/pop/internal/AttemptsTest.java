@@ -12,6 +12,7 @@ import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,7 @@ class AttemptsTest {
         "PUSH, 1, ordered",
         "POLLING, 0, plain",
         "POLLING, 2, keys",
+        "LISTENER, 0, plain",
         "FORWARDED, 1, plain"
     })
     void onlyTheMessagesThatCrashBecomeDeadLetters(Kind kind, int retries, String mode) {
@@ -103,6 +105,32 @@ class AttemptsTest {
 
         assertThat(idsOf(pop(newConsumer(Kind.POLLING)))).isEmpty();
         assertThat(world.deadLetters).hasSameElementsAs(sent);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LISTENER, false", "LISTENER, true", "ISOLATED, false"})
+    void listenerThatFreezesFailsOnlyWhatItHasReported(Kind kind, boolean broadcasts) {
+        world.group = world.group.withAttributes(Map.of(PopMode.BROADCAST, Boolean.toString(broadcasts)));
+        Holder listener = newConsumer(kind);
+        pop(listener);
+        List<String> sent =
+                IntStream.range(0, 7).mapToObj(i -> world.send(0, "a")).toList();
+        Popped held = pop(listener);
+        for (Popped.Delivery one : held.deliveries()) {
+            long offset = one.record().queueOffset();
+            // The first message has failed, and the others are renewed.
+            world.service
+                    .attempts()
+                    .changing(
+                            new Attempts.Key(one.queue(), offset), held.popTime(), offset == 0 ? 1_000 : 10_000, false);
+        }
+        world.pass(11);
+
+        List<String> processed = new ArrayList<>();
+        sent.forEach(each -> processed.addAll(world.ack(pop(listener))));
+
+        assertThat(processed).isEqualTo(sent.subList(1, 7));
+        assertThat(world.deadLetters).containsExactly(sent.get(0));
     }
 
     @Test
