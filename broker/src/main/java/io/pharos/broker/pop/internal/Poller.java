@@ -81,6 +81,7 @@ final class Poller implements LongPoll {
     // Used only by the running thread.
     private long alignedNanos;
     private int rotation;
+    private @Nullable GroupQueue waitingRetries;
 
     /** {@code onRetired} is called when it has no polls left, and accepts no more. */
     Poller(GroupTopic key, PopContext context, LongPollQuota quota, Consumer<Poller> onRetired) {
@@ -390,12 +391,13 @@ final class Poller implements LongPoll {
     private boolean pop(Poll poll, ThreadKind thread, List<GroupQueue> queues) throws IOException {
         boolean mayLeaseNew = context.hasRoomForLeases(key, 1);
         PopPlan plan = new PopPlan(context, poll, context.maxMessages(key, poll), thread, this::wake, pacer());
+        RetryTurns turns = new RetryTurns(context, plan, poll, queues);
         int rotationBefore = rotation;
         KeyRule rule = context.keys().ruleOf(key, queues, poll.request().ordered());
         boolean hasNewQueues;
         try {
             hasNewQueues = rule == null
-                    ? fill(plan, poll, named(poll, queues), mayLeaseNew)
+                    ? fill(plan, poll, named(poll, queues), mayLeaseNew, turns)
                     : fillByKeys(plan, rule, queues, mayLeaseNew);
         } catch (IOException | RuntimeException failure) {
             plan.abandon();
@@ -438,18 +440,23 @@ final class Poller implements LongPoll {
         if (needed != null) {
             wake();
         }
-        hold(poll, plan.gate().hasWithheld());
+        hold(poll, plan.gate().hasWithheld() || turns.hasWithheld());
         return true;
     }
 
     /** Adds queues to a plan, by priority or in turn. Returns whether one of them has no pop state yet. */
-    private boolean fill(PopPlan plan, Poll poll, List<GroupQueue> queues, boolean mayLeaseNew) throws IOException {
+    private boolean fill(PopPlan plan, Poll poll, List<GroupQueue> queues, boolean mayLeaseNew, RetryTurns turns)
+            throws IOException {
         context.keys().discard(key);
         boolean hasNewQueues = false;
         List<GroupQueue> ranked =
                 poll.request().ordered() ? null : context.rules().byPriority(key.group(), key.topic(), queues);
         List<GroupQueue> order = ranked == null ? queues : ranked;
         int first = ranked == null ? rotation++ & Integer.MAX_VALUE : 0;
+        if (waitingRetries != null) {
+            order = RetryTurns.startingWith(waitingRetries, order, first);
+            first = 0;
+        }
         for (int i = 0; i < order.size() && !plan.isFull(); i++) {
             // A lower priority must not overtake messages that only this attempt could not reach.
             if (ranked != null && (hasNewQueues || plan.hasLeftMessages())) {
@@ -460,9 +467,10 @@ final class Poller implements LongPoll {
             if (state == null) {
                 hasNewQueues = true;
             } else {
-                plan.add(queue, state, mayLeaseNew);
+                plan.add(queue, state, mayLeaseNew, turns);
             }
         }
+        waitingRetries = turns.waitingRetries();
         return hasNewQueues;
     }
 

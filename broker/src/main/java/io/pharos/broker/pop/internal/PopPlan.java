@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /** Selects the messages of one pop and leases them. Used by one thread at a time. */
 final class PopPlan {
     private static final Logger LOG = LoggerFactory.getLogger(PopPlan.class);
-    private static final int MAX_BYTES = 1024 * 1024;
+    static final int MAX_BYTES = 1024 * 1024;
 
     /** A dead letter that could not be stored is tried again after this time. */
     private static final long DEAD_LETTER_LEASE_MILLIS = 30_000;
@@ -153,6 +154,14 @@ final class PopPlan {
         return pacer;
     }
 
+    /** The offsets that it has selected from a queue. */
+    List<Long> offsetsIn(GroupQueue key) {
+        return parts.stream()
+                .filter(part -> part.key.equals(key))
+                .flatMap(part -> part.offsets().stream())
+                .toList();
+    }
+
     /** A further attempt may find more. */
     void tryAgain() {
         needed = needed == null ? thread : needed;
@@ -184,7 +193,7 @@ final class PopPlan {
     }
 
     /** Adds a queue's expired messages, or else its new ones. */
-    void add(GroupQueue key, PopQueue queue, boolean mayLeaseNew) throws IOException {
+    void add(GroupQueue key, PopQueue queue, boolean mayLeaseNew, RetryTurns turns) throws IOException {
         queue.setPoppedInOrder(poll.request().ordered());
         queue.used(context.setup().clock().monotonicNanos());
         // Each retry needs a read of its own, so a bulk pop gets no more of them from a queue than an ordinary one.
@@ -201,7 +210,7 @@ final class PopPlan {
             addDue(key, queue, offer, poll.request().ordered());
         }
         if (offer.next() >= 0 && mayLeaseNew && !isFull() && gate.admitsOthers()) {
-            addNew(key, queue, offer);
+            addNew(key, queue, offer, turns);
         }
     }
 
@@ -332,9 +341,11 @@ final class PopPlan {
         return new PopChange.Extend(key, lease.offset(), lease.popTime(), lease.visibleAt(), true);
     }
 
-    private void addNew(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
+    private void addNew(GroupQueue key, PopQueue queue, PopQueue.Offer offer, RetryTurns turns) throws IOException {
         long max = context.source().maxOffset(key.topic(), key.queueId());
-        if (offer.next() >= max || !mayFilter()) {
+        Predicate<MessageRecord> blocked =
+                offer.next() < max && mayFilter() ? turns.blockedIn(key, offer.next()) : null;
+        if (blocked == null) {
             return;
         }
         TagFilter filter = filterFor(key);
@@ -355,19 +366,22 @@ final class PopPlan {
         List<Popped.Delivery> fresh = new ArrayList<>(found.messages());
         long next = offer.next();
         long end = max;
-        for (; found != null && found.messages() > 0; found = readOn(key, found, filter)) {
-            next = take(key, found, fresh);
+        while (found != null && found.messages() > 0) {
+            next = take(key, found, fresh, blocked);
             end = found.max();
+            found = next < found.next() ? null : readOn(key, found, filter);
         }
         remaining += end - next;
-        parts.add(new Part(key, queue, offer, next, fresh));
+        if (!fresh.isEmpty()) {
+            parts.add(new Part(key, queue, offer, next, fresh));
+        }
     }
 
-    /** Adds the messages of a read until the pop has its number. Returns the offset after them. */
-    private long take(GroupQueue key, ReadResult found, List<Popped.Delivery> fresh) {
+    /** Adds the messages of a read until the pop has its number, or one is blocked. Returns the offset after them. */
+    private long take(GroupQueue key, ReadResult found, List<Popped.Delivery> fresh, Predicate<MessageRecord> blocked) {
         for (ByteBuffer buffer : found.buffers()) {
             for (MessageRecord record : Records.of(buffer)) {
-                if (messages == maxMessages) {
+                if (messages == maxMessages || blocked.test(record)) {
                     return record.queueOffset();
                 }
                 fresh.add(new Popped.Delivery(key, record, 0));

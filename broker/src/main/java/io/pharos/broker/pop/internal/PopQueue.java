@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -39,6 +41,10 @@ final class PopQueue {
     private long reservedCursor;
     private final Set<Long> reservedLeases = new HashSet<>();
     private int pendingDeliveries;
+
+    /** Of the last reserved delivery of new messages, until its release. An ordered queue has at most one. */
+    private List<Long> reservedOffsets = List.of();
+
     private int pendingExtensions;
 
     /** Whether the last pop that a consumer has tried on this master was ordered. */
@@ -167,6 +173,7 @@ final class PopQueue {
     synchronized void reserve(PopChange.OfQueue change, Offer offer) {
         if (change instanceof PopChange.Deliver deliver) {
             pendingDeliveries += deliver.offsets().isEmpty() ? 0 : 1;
+            reservedOffsets = deliver.offsets().isEmpty() ? reservedOffsets : deliver.offsets();
             if (offer.generation == generation) {
                 reservedCursor = deliver.to();
             }
@@ -181,6 +188,7 @@ final class PopQueue {
     synchronized void release(PopChange.OfQueue change, Offer offer, boolean applied) {
         if (change instanceof PopChange.Deliver deliver) {
             pendingDeliveries -= deliver.offsets().isEmpty() ? 0 : 1;
+            reservedOffsets = pendingDeliveries == 0 ? List.of() : reservedOffsets;
             if (!applied && offer.generation == generation) {
                 reservedCursor = 0;
                 generation++;
@@ -404,6 +412,13 @@ final class PopQueue {
             changes.add(new PopChange.Skip(key, cursor, List.of(from, Math.min(to, cursor))));
         }
         return changes;
+    }
+
+    /** A copy of the offsets that ordered pops have leased, or are leasing. */
+    synchronized NavigableSet<Long> heldOffsets() {
+        NavigableSet<Long> offsets = new TreeSet<>(reservedOffsets);
+        leases.stream().forEach(lease -> offsets.add(lease.offset()));
+        return offsets;
     }
 
     synchronized int leaseCount() {
