@@ -8,6 +8,7 @@ import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.Resource;
 import io.grpc.Deadline;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.PushPace;
 import io.pharos.broker.frontend.internal.Renewals;
 import io.pharos.broker.frontend.internal.call.Brokers;
 import io.pharos.broker.frontend.internal.call.Handles;
@@ -22,6 +23,7 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +40,9 @@ final class Receiving {
 
     /** Kept free of the call's deadline, for the response. */
     private static final long RESPONSE_MILLIS = 1_000;
+
+    /** After this time, a consumer with a full backlog gets an empty response, so that its receive holds up no shutdown. */
+    private static final Duration MAX_BACKLOG_WAIT = Duration.ofSeconds(1);
 
     private final BrokerCore core;
     private final Brokers brokers;
@@ -87,9 +92,7 @@ final class Receiving {
                 topicsHeldUp(request, caller, pops),
                 late -> new Delivery(pops, late, stopRenewing).giveBack());
         CompletableFuture<TopicPops.Found> popped =
-                push == null || repeatsAttempts || !caller.sdk().pausesWhenCacheIsFull()
-                        ? receives.receive(pops, options)
-                        : receiveInWindow(pops, options, push);
+                push == null ? receives.receive(pops, options) : receiveAtPace(pops, options, push, caller.sdk());
         return popped.thenCompose(found -> {
             Messages response = new Messages(request, caller, memory, renewals, attemptId);
             return new Delivery(pops, found, stopRenewing)
@@ -98,9 +101,40 @@ final class Receiving {
         });
     }
 
+    /** Gives a consumer that works after it has unregistered no more than it can finish soon. */
+    private CompletableFuture<TopicPops.Found> receiveAtPace(
+            TopicPops pops, TopicReceives.Options options, ClientSession push, Sdk sdk) {
+        if (!sdk.has(Sdk.Bug.WORKS_AFTER_TERMINATION)
+                || options.repeated() != null
+                || !Renewals.needsOneHolder(core.group(pops.terms().group()))) {
+            return receiveInWindow(pops, options, push, sdk, Integer.MAX_VALUE);
+        }
+        PushPace pace = push.renewals().pace();
+        int room = pace.room();
+        if (room > 0) {
+            return receiveInWindow(pops, options, push, sdk, room);
+        }
+        long waitMillis = options.waitMillis() - MAX_BACKLOG_WAIT.toMillis();
+        if (waitMillis < 0) {
+            return CompletableFuture.failedFuture(TopicPops.empty());
+        }
+        return pace.awaitRoom(MAX_BACKLOG_WAIT, core.timer())
+                .thenComposeAsync(
+                        progress -> {
+                            int freed = pace.room();
+                            return freed == 0
+                                    ? CompletableFuture.failedFuture(TopicPops.empty())
+                                    : receiveInWindow(pops, options.withWaitMillis(waitMillis), push, sdk, freed);
+                        },
+                        pops.caller().eventLoop());
+    }
+
     private CompletableFuture<TopicPops.Found> receiveInWindow(
-            TopicPops pops, TopicReceives.Options options, ClientSession push) {
-        TopicPops granted = pops.withBatchSize(push.window().grant(pops.batchSize()));
+            TopicPops pops, TopicReceives.Options options, ClientSession push, Sdk sdk, int max) {
+        if (pops.terms().ordered() || pops.lite() != null || !sdk.pausesWhenCacheIsFull()) {
+            return receives.receive(pops, options);
+        }
+        TopicPops granted = pops.withBatchSize(Math.min(max, push.window().grant(pops.batchSize())));
         CompletableFuture<Void> room =
                 push.window().awaitRoom(pops.batchSize(), push.renewals().size(), core.timer());
         return room.isDone()

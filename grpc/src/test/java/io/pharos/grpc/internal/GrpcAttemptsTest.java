@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,31 @@ class GrpcAttemptsTest {
         assertThat(push(second, 0).messages()).isEmpty();
         clock.skip(26_000);
         assertThat(push(second, 0).bodies()).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void slowConsumerThatWorksAfterItUnregistersGetsNoMoreThanItsKeysWaitFor() {
+        setAttribute("key.max.inflight", "1");
+        IntStream.range(0, 60).forEach(number -> send(first, message("m" + number)));
+        Received cache = push(first, 0);
+        assertThat(cache.messages()).hasSize(32);
+        assertThat(push(first, 0).messages()).isEmpty();
+        assertThat(push(first, 1_000).messages()).isEmpty();
+
+        // It needs 2 s for each message.
+        clock.skip(2_000);
+        ack(first, cache.handle());
+        assertThat(push(first, 0).messages()).hasSize(1);
+        stub(first).notifyClientTermination(NotifyClientTerminationRequest.getDefaultInstance());
+        // Their leases follow the releases in the log.
+        Received rest = push(second, 0);
+        assertThat(rest.messages()).hasSize(27);
+        rest.messages().forEach(one -> ack(second, one.getSystemProperties().getReceiptHandle()));
+
+        clock.skip(64_000);
+        assertThat(push(second, 0).messages()).isEmpty();
+        clock.skip(240_000);
+        assertThat(push(second, 0).messages()).hasSize(32);
     }
 
     @Test

@@ -35,13 +35,11 @@ public final class Renewals {
     /** Gives a departing consumer time for its last acknowledgements. */
     private static final long RELEASE_MILLIS = 1_000;
 
-    /** For a consumer that still processes its prefetched messages. It is the default time that Kubernetes gives a pod to stop. */
-    private static final long FINISH_MILLIS = 30_000;
-
     private final Map<String, Held> held = new ConcurrentHashMap<>();
     private final Runnable onRemoved;
     private final AtomicInteger total;
     private final Clock clock;
+    private final PushPace pace;
     private final BiFunction<LeaseReceipt, RenewLease, CompletableFuture<Reply>> broker;
     private volatile boolean closed;
 
@@ -50,6 +48,7 @@ public final class Renewals {
         final @Nullable String attemptId;
         final boolean isLarge;
         final BooleanSupplier mayBeLost;
+        final long number;
         final long sinceNanos;
         volatile long dueNanos;
         volatile long visibleAt;
@@ -59,7 +58,9 @@ public final class Renewals {
                 @Nullable String attemptId,
                 boolean isLarge,
                 BooleanSupplier mayBeLost,
+                long number,
                 long nowNanos) {
+            this.number = number;
             this.mayBeLost = mayBeLost;
             this.isLarge = isLarge;
             this.attemptId = attemptId;
@@ -86,6 +87,16 @@ public final class Renewals {
         this.onRemoved = onRemoved;
         this.clock = clock;
         this.broker = broker;
+        pace = new PushPace(clock);
+    }
+
+    public PushPace pace() {
+        return pace;
+    }
+
+    /** Whether a group promises an order or a limit, so that a key must not go to a second consumer while the first still works. */
+    public static boolean needsOneHolder(@Nullable GroupConfig group) {
+        return PopMode.of(group).hasKeys() || PopMode.ordersQueues(group) || LiteGroup.of(group) != null;
     }
 
     /** Whether the consumer has unregistered. A receive that is still open must then get no messages. */
@@ -110,8 +121,12 @@ public final class Renewals {
             @Nullable String attemptId,
             boolean isLarge,
             BooleanSupplier mayBeLost) {
-        if (held.put(handle, new Held(receipt, attemptId, isLarge, mayBeLost, clock.monotonicNanos())) == null) {
+        long now = clock.monotonicNanos();
+        Held replaced = held.put(handle, new Held(receipt, attemptId, isLarge, mayBeLost, pace.delivered(), now));
+        if (replaced == null) {
             total.incrementAndGet();
+        } else {
+            pace.finished(replaced.number, replaced.sinceNanos);
         }
     }
 
@@ -134,12 +149,13 @@ public final class Renewals {
     }
 
     public boolean remove(String handle) {
-        boolean removed = held.remove(handle) != null;
-        if (removed) {
+        Held removed = held.remove(handle);
+        if (removed != null) {
             total.decrementAndGet();
+            pace.finished(removed.number, removed.sinceNanos);
             onRemoved.run();
         }
-        return removed;
+        return removed != null;
     }
 
     public void renewDue() {
@@ -182,8 +198,8 @@ public final class Renewals {
     }
 
     /**
-     * The consumer has unregistered. If it may still process its messages, and their group promises an order or a limit, they
-     * and their keys stay with it for some time.
+     * The consumer has unregistered. If it may still process its messages, and their group {@link #needsOneHolder}, they and
+     * their keys stay with it until it can have finished them.
      */
     public void close(boolean mayStillWork, Function<String, @Nullable GroupConfig> groups) {
         closed = true;
@@ -191,9 +207,7 @@ public final class Renewals {
                 .findAny()
                 .map(message -> groups.apply(message.receipt.ack().group()))
                 .orElse(null);
-        boolean needsOneHolder =
-                PopMode.of(group).hasKeys() || PopMode.ordersQueues(group) || LiteGroup.of(group) != null;
-        release(mayStillWork && needsOneHolder ? FINISH_MILLIS : RELEASE_MILLIS);
+        release(mayStillWork && needsOneHolder(group) ? pace.finishMillis() : RELEASE_MILLIS);
     }
 
     private void release(long millis) {

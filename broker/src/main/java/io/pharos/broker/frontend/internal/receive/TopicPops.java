@@ -205,6 +205,11 @@ public record TopicPops(
         }
     }
 
+    /** The failure of a receive that has found no message. */
+    public static RequestFailed empty() {
+        return new RequestFailed(PopCodes.POLLING_TIMEOUT, "NO_MESSAGE_IN_QUEUE");
+    }
+
     /** Whether a pop or a receive has found no message. */
     public static boolean isEmpty(@Nullable Throwable failure) {
         return Failures.isRefusal(failure, PopCodes.POLLING_TIMEOUT);

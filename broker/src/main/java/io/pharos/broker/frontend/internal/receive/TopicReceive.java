@@ -3,8 +3,6 @@ package io.pharos.broker.frontend.internal.receive;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.call.Failures;
-import io.pharos.protocol.broker.PopCodes;
-import io.pharos.protocol.frame.RequestFailed;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -222,7 +220,6 @@ final class TopicReceive {
     private void endEmpty() {
         Throwable failure = refusal != null ? refusal : watch.commonFailure();
         Throwable outcome = failure != null ? failure : lastEmpty;
-        result.completeExceptionally(
-                outcome != null ? outcome : new RequestFailed(PopCodes.POLLING_TIMEOUT, "NO_MESSAGE_IN_QUEUE"));
+        result.completeExceptionally(outcome != null ? outcome : TopicPops.empty());
     }
 }

@@ -37,7 +37,11 @@ public final class TopicReceives {
             @Nullable String repeated,
             long waitMillis,
             List<ConsumedTopics.Topic> otherTopics,
-            Consumer<TopicPops.Found> giveBack) {}
+            Consumer<TopicPops.Found> giveBack) {
+        public Options withWaitMillis(long millis) {
+            return new Options(preferred, repeated, millis, otherTopics, giveBack);
+        }
+    }
 
     /** Runs until it is closed. */
     public TopicReceives(BrokerCore core, ReadableBrokers readable, long heapBytes) {
