@@ -81,10 +81,10 @@ public final class PushPace {
     /** How many more messages it may get. */
     public synchronized int room() {
         long waiting = delivered - started;
-        double byTime = samples == 0 ? 0 : Math.max(BACKLOG_NANOS, 2.0 * fastestNanos) / nanosPerMessage();
+        double byTime = samples == 0 ? 0 : Math.max(BACKLOG_NANOS, 2 * fastestNanos) / nanosPerMessage();
         // A backlog has a further message for each call that is known to run, so that any number of threads can fill
         // up.
-        double backlog = Math.max(byTime, Math.max(MIN_BACKLOG, held - waiting));
+        double backlog = Math.max(byTime, (double) Math.max(MIN_BACKLOG, held - waiting));
         // If all of its messages hang, a further one shows whether it has a free thread.
         long probes = held == 0 ? 0 : (clock.monotonicNanos() - progressNanos) / BACKLOG_NANOS;
         return (int) Math.max(0, backlog + probes - waiting);

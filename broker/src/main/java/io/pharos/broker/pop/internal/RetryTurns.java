@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * idle retry topics reads nothing more. Serves one {@link PopPlan}.
  */
 final class RetryTurns {
-    /** Selects the messages that must wait. */
-    private static final Predicate<MessageRecord> NONE = record -> false;
-
     private final PopContext context;
     private final PopPlan plan;
     private final Poll poll;
@@ -70,7 +67,7 @@ final class RetryTurns {
     @Nullable
     Predicate<MessageRecord> blockedIn(GroupQueue queue, long next) throws IOException {
         if (queues.isEmpty()) {
-            return NONE;
+            return record -> false;
         }
         Set<String> held = new HashSet<>();
         for (GroupQueue other : queues) {
@@ -86,7 +83,7 @@ final class RetryTurns {
             }
         }
         if (held.isEmpty()) {
-            return NONE;
+            return record -> false;
         }
         // A read of the plan would count toward the group's quota each time that the queue is tried.
         Set<String> first = new HashSet<>();

@@ -58,7 +58,7 @@ class PushPaceTest {
         work(threads, () -> callMillis, (int) (callMillis / 1_000) + 1, () -> {});
 
         work(threads, () -> callMillis, 300, () -> {
-            long rounds = (cache.size() + running.size() + threads - 1) / threads;
+            int rounds = (cache.size() + running.size() + threads - 1) / threads;
             assertThat(pace.finishMillis()).isGreaterThanOrEqualTo(rounds * callMillis);
         });
 
@@ -70,10 +70,10 @@ class PushPaceTest {
 
     @ParameterizedTest
     @CsvSource({"60000, 60000", "1, 120000"})
-    void manyThreadsWithLongCallsFillUp(int minMillis, int maxMillis) {
+    void manyThreadsWithLongCallsFillUp(long minMillis, long maxMillis) {
         Random random = new Random(1);
 
-        work(200, () -> minMillis + random.nextInt(maxMillis - minMillis + 1), 600, () -> {});
+        work(200, () -> random.nextLong(minMillis, maxMillis + 1), 600, () -> {});
 
         assertThat(running.size()).isEqualTo(200);
     }
